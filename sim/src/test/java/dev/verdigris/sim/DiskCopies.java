@@ -24,6 +24,9 @@ final class DiskCopies {
   /// The hosts whose disks must survive.
   private final TreeSet<Integer> protectedHosts = new TreeSet<>();
 
+  /// The resumed hosts whose nodes may not have read the corrected clock yet.
+  private final TreeSet<Integer> resumingHosts = new TreeSet<>();
+
   DiskCopies(World world, CommitLedger ledger) {
     this.ledger = ledger;
     this.world = world;
@@ -52,10 +55,18 @@ final class DiskCopies {
               FaultyStore.of(host).shareSeedWith(FaultyStore.of(source));
               world.start(host);
               world.schedule.after(clockDelay, () -> host.shiftClock(age));
+              resumingHosts.add(host.index);
+              world.schedule.after(
+                  clockDelay.plus(PauseDetector.TICK_PERIOD),
+                  () -> resumingHosts.remove(host.index));
             });
     return target ->
         world.hosts.get(target).unixNanos() - copiedAt > PauseDetector.GAP_MAX.toNanos()
             && resumable.restoreTo(target);
+  }
+
+  boolean isResuming(int host) {
+    return resumingHosts.contains(host);
   }
 
   private FaultyStores.DiskImage restorable(

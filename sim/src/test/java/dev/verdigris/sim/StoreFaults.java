@@ -1,6 +1,7 @@
 package dev.verdigris.sim;
 
 import dev.verdigris.sim.fault.FaultyStores;
+import dev.verdigris.time.PauseDetector;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
@@ -32,6 +33,17 @@ final class StoreFaults extends HostFaults implements FaultyStores {
       checks.world.crash(host);
       FaultyStore.of(host).loseUnsynced();
       host.checker.onDataLoss();
+    }
+  }
+
+  /// Waits until a resumed node has read its corrected clock. An earlier shift could cancel the
+  /// correction, which is the only sign that the node is a copy.
+  @Override
+  public void shiftClock(int host, Duration by) {
+    if (diskCopies.isResuming(host)) {
+      checks.world.schedule.after(PauseDetector.TICK_PERIOD, () -> shiftClock(host, by));
+    } else {
+      super.shiftClock(host, by);
     }
   }
 
