@@ -18,6 +18,7 @@ import dev.verdigris.net.tls.TlsException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -27,6 +28,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
@@ -379,6 +381,42 @@ class JoinCommandTest {
 
   @Test
   @Tag("long")
+  void unattendedNodeStopsIfItLearnsOfItsRevocationWhileStarting() throws Exception {
+    String token = setUp("a", "init").strip().replace("verdigris join ", "");
+    start("a");
+    setUp("b", "join", token);
+    run("a", "node", "revoke", "b");
+    Agent revoked = startUnattended("b", token);
+    await().until(() -> revocationCount("b") == 1 && problems("b").contains("was revoked"));
+
+    // The process sets this handler only when the start has finished.
+    var isShutdownRequested = new AtomicBoolean();
+    revoked.onShutdownRequest(() -> isShutdownRequested.set(true));
+
+    await().untilTrue(isShutdownRequested);
+  }
+
+  @Test
+  @Tag("long")
+  void stoppingNodeSavesARevocationWhoseWriteHasFailed() throws Exception {
+    String token = setUp("a", "init").strip().replace("verdigris join ", "");
+    start("a");
+    setUp("b", "join", token);
+    startUnattended("b", token);
+    Path file = directory.resolve("b/data/pki/revoked.pem");
+    Path original = Files.move(file, directory.resolve("original.pem"));
+    Files.createDirectory(file); // A file cannot replace a directory.
+    run("a", "node", "revoke", "b");
+    await().until(() -> problems("b").contains("was revoked"));
+
+    Files.move(original, file, StandardCopyOption.REPLACE_EXISTING);
+    stop("b");
+
+    assertThatThrownBy(() -> startUnattended("b", token)).hasMessageContaining("was revoked");
+  }
+
+  @Test
+  @Tag("long")
   void doctorOmitsABootstrapPeerThatWasRevoked() throws Exception {
     String token = setUp("a", "init").strip().replace("verdigris join ", "");
     start("a");
@@ -518,6 +556,15 @@ class JoinCommandTest {
 
   private void start(String name) throws Exception {
     agents.put(name, Agent.start(Config.load(config(name), NO_FIXED_PORTS)));
+  }
+
+  private Agent startUnattended(String name, String token) throws Exception {
+    Path tokenFile = Files.writeString(directory.resolve(name).resolve("token"), token);
+    var variables = new HashMap<>(NO_FIXED_PORTS);
+    variables.put("VERDIGRIS__PKI__JOIN_TOKEN_FILE", tokenFile.toString());
+    Agent agent = Agent.start(Config.load(config(name), variables));
+    agents.put(name, agent);
+    return agent;
   }
 
   private void stop(String name) {

@@ -13,12 +13,13 @@ final class StopRequest {
 
   /// Runs the handler on a new thread.
   ///
-  /// @throws IllegalStateException if there is no handler because the node is embedded in another
-  ///     program
+  /// @throws IllegalStateException if there is no handler because the node is still starting, or is
+  ///     embedded in another program
   void submit() {
     Runnable current = handler;
     if (current == null) {
-      throw new IllegalStateException("cannot shut down: the node is embedded in another program");
+      throw new IllegalStateException(
+          "cannot shut down: the node is still starting, or is embedded in another program");
     }
     Thread.ofPlatform().name("stop").daemon().start(current);
   }

@@ -67,6 +67,6 @@ public interface ComponentContext {
 
   /// Begins a graceful shutdown of the process, and returns.
   ///
-  /// @throws IllegalStateException if the server is embedded in another program
+  /// @throws IllegalStateException if the server is still starting, or is embedded in another program
   void requestShutdown();
 }

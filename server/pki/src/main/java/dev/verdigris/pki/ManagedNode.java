@@ -128,9 +128,8 @@ final class ManagedNode implements AutoCloseable {
             () -> {
               checkStatusIfDue();
               renewIfDue();
-              if (mustStop() && !isStopping.getAndSet(true)) {
-                LOG.log(Level.ERROR, "stopping reason={0}", Enrollment.REVOKED);
-                shutdown.run();
+              if (mustStop()) {
+                requestShutdown();
               }
             }));
     tasks.add(repeat("revocations", sync::poll));
@@ -175,6 +174,17 @@ final class ManagedNode implements AutoCloseable {
   /// An unattended node does not go on serving outdated data, because no person would stop it.
   private boolean mustStop() {
     return config.get().joinTokenFile() != null && isRevoked();
+  }
+
+  private void requestShutdown() {
+    if (!isStopping.getAndSet(true)) {
+      LOG.log(Level.ERROR, "stopping reason={0}", Enrollment.REVOKED);
+    }
+    try {
+      shutdown.run();
+    } catch (IllegalStateException _) {
+      // A server that is still starting rejects the request, so the next poll repeats it.
+    }
   }
 
   boolean hasCurrentCertificate() {
@@ -518,6 +528,7 @@ final class ManagedNode implements AutoCloseable {
       for (Scheduler.Task task : tasks) {
         task.join();
       }
+      pki.revocations().trySave(); // Closing a task may have interrupted its write.
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
