@@ -55,6 +55,9 @@ final class SimProcess {
   /// step in as many as there are hosts.
   private static final int ALWAYS_CHECKED_HOSTS_MAX = 20;
 
+  /// A batch that waits for longer counts as stalled, as in a real node.
+  private static final Duration APPLY_STALL = Duration.ofSeconds(2);
+
   private final World world;
   private final SimHost host;
   private final Schedule schedule;
@@ -65,6 +68,9 @@ final class SimProcess {
   private long steps;
   private long acceptedCount;
   private long writerBusyUntilNanos;
+
+  /// When the first batch since the last success was queued; null if there is none.
+  private @Nullable Long unappliedSinceNanos;
 
   /// The event loop is busy until this moment, which delays the messages that it sends.
   private long loopBusyUntilNanos;
@@ -155,6 +161,11 @@ final class SimProcess {
   /// Returns whether a transaction or a batch is waiting for the writer.
   boolean isWriting() {
     return writerBusyUntilNanos > schedule.elapsedNanos();
+  }
+
+  boolean isUnableToApply() {
+    return unappliedSinceNanos != null
+        && schedule.elapsedNanos() - unappliedSinceNanos > APPLY_STALL.toNanos();
   }
 
   boolean isCaughtUp() {
@@ -391,6 +402,9 @@ final class SimProcess {
 
   private void apply(Effect.Apply effect) {
     List<Changeset> batch = effect.batch();
+    if (unappliedSinceNanos == null) {
+      unappliedSinceNanos = schedule.elapsedNanos();
+    }
     write(
         rowsOf(batch),
         () -> {
@@ -400,6 +414,7 @@ final class SimProcess {
             handle(new Input.ApplyFailed());
             return;
           }
+          unappliedSinceNanos = null;
           SortedMap<ActorId, ActorVersions> updated =
               host.store.apply(
                   new Effect.Apply(

@@ -254,6 +254,11 @@ final class DiscoveryAgent implements Environment, CatalogStore {
   }
 
   @Override
+  public boolean isUnableToApply() {
+    return process.isUnableToApply();
+  }
+
+  @Override
   public Duration sinceCatchUpBegan() {
     return Duration.ZERO; // discovery asks when it starts, which is together with the process
   }

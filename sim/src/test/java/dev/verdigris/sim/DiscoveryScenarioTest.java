@@ -89,6 +89,55 @@ class DiscoveryScenarioTest {
   }
 
   @Test
+  void nodeWithAStalledDatabaseLearnsOfADeregistrationWhoseAnnouncementHasExpired() {
+    pauseFirstHostWithStalledDatabase(Duration.ofMinutes(11));
+
+    clients.deregister(web, owner, () -> {});
+
+    observe(11 * 60 + 15);
+    assertAnswersStay(20, hosts, web, false);
+    assertAnswersStay(20, hosts, only, true);
+  }
+
+  @Test
+  void nodeWithAStalledDatabaseLearnsOfADeregistrationWhoseOwnerHasRestarted() {
+    pauseFirstHostWithStalledDatabase(Duration.ofSeconds(20));
+
+    clients.deregister(web, owner, () -> {});
+    observe(3);
+    cluster.stop(owner, false, () -> cluster.start(owner));
+
+    observe(35);
+    assertAnswersStay(20, hosts, web, false);
+    assertAnswersStay(20, hosts, only, true);
+  }
+
+  @Test
+  void nodeThatRestartsWithAFullDiskLearnsOfAnOldDeregistrationAgain() {
+    DiscoveryHost full = hosts.getFirst();
+    cluster.setDiskFull(full, true, false);
+    clients.deregister(web, owner, () -> {});
+    observe(11 * 60);
+
+    cluster.stop(full, false, () -> {});
+    observe(1);
+    cluster.start(full);
+
+    observe(20);
+    assertAnswersStay(20, hosts, web, false);
+    assertAnswersStay(20, hosts, only, true);
+  }
+
+  /// Returns when peers no longer send to that host. It resumes after `remaining`, and its database
+  /// a minute later.
+  private void pauseFirstHostWithStalledDatabase(Duration remaining) {
+    Duration pause = remaining.plusSeconds(30);
+    cluster.stallStore(hosts.getFirst(), pause.plusMinutes(1), false);
+    cluster.pause(hosts.getFirst(), DiscoveryHost.State.RUNNING, pause);
+    observe(30);
+  }
+
+  @Test
   void nodeReturnsARegistrationWhoseAnnouncementExpiredDuringAPartition() {
     cluster.setDiskFull(hosts.getFirst(), true, false); // so that it keeps the old row
     clients.deregister(web, owner, () -> {});

@@ -114,6 +114,10 @@ final class HealthLog {
     return stored == null ? null : (Observation) stored.entry;
   }
 
+  boolean hasRegistration(String instance) {
+    return entries.containsKey(new Subject(Registration.class, null, instance));
+  }
+
   boolean announcesRestart() {
     return entries.containsKey(new Subject(Restart.class, null, ""));
   }

@@ -2,6 +2,7 @@ package dev.verdigris.healthprotocol;
 
 import dev.verdigris.model.ActorId;
 import dev.verdigris.protocol.Identity;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +18,7 @@ public record HealthPacket(Identity sender, ActorId to, Body body) {
     default boolean isResponse() {
       return switch (this) {
         case Pong _, Heads _ -> true;
-        case Ping _, Digest _ -> false;
+        case Ping _, Digest _, Revalidate _ -> false;
         case Updates updates -> updates.relayUntil() == null;
       };
     }
@@ -59,6 +60,27 @@ public record HealthPacket(Identity sender, ActorId to, Body body) {
 
   /// The response to a [Ping].
   public record Pong() implements Body {}
+
+  /// Lists some of the recipient's instances as the sender has them. The recipient announces a
+  /// [HealthEntry.Registration] for each that is gone or has another endpoint.
+  public record Revalidate(List<Listed> instances) implements Body {
+    /// Instances of this total size fit in a datagram. No single instance exceeds it.
+    static final int BYTES_MAX = HealthEntry.TEXT_BYTES_MAX;
+
+    public Revalidate {
+      instances = List.copyOf(instances);
+    }
+  }
+
+  /// An instance in a node's catalog.
+  ///
+  /// @param endpointHash as in [HealthEntry.Registration]
+  public record Listed(String instance, long endpointHash) {
+    /// Returns an upper bound of the encoded size, with the length of the ID.
+    int sizeBytes() {
+      return Short.BYTES + instance.getBytes(StandardCharsets.UTF_8).length + Long.BYTES;
+    }
+  }
 
   /// How much of one node's log the sender has.
   ///

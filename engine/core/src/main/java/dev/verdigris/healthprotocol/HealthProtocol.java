@@ -67,6 +67,7 @@ public final class HealthProtocol {
   private final Sweep sweep;
   private final SweepTrigger trigger;
   private final OwnerMonitor monitor;
+  private final Revalidator revalidator;
   private final RandomGenerator random;
   private final Consumer<HealthEffect> out;
   private @Nullable Presence presence;
@@ -117,6 +118,7 @@ public final class HealthProtocol {
     monitor =
         new OwnerMonitor(
             ring, gossip, prober, localProber, sweep, trigger, directory, settings, out);
+    revalidator = new Revalidator(ring, gossip, directory);
     nextRound = now;
     nextExpiry = now;
     nextTick = now.plus(Duration.ofNanos(random.nextLong(TICK.toNanos())));
@@ -131,6 +133,14 @@ public final class HealthProtocol {
   /// Announces a change of this node. Its ID must [fit][HealthEntry#canCarry].
   public void announce(HealthEntry.Change change, Moment now) {
     gossip.append(shorten(change), now);
+    if (change instanceof HealthEntry.Registration registration) {
+      revalidator.onAnnounced(registration);
+    }
+  }
+
+  /// Reports that an instance of this node was deregistered without an announcement.
+  public void forgetRegistration(String instance) {
+    revalidator.forget(instance);
   }
 
   /// Returns a change with as much of its text as is announced.
@@ -216,6 +226,7 @@ public final class HealthProtocol {
       case HealthPacket.Updates updates -> gossip.onUpdates(sender, updates, now);
       case HealthPacket.Digest digest -> gossip.onDigest(sender, digest, now);
       case HealthPacket.Heads heads -> gossip.onHeads(sender, heads, now);
+      case HealthPacket.Revalidate request -> revalidator.onRequest(request, now);
       case HealthPacket.Ping _ -> gossip.send(sender, new HealthPacket.Pong());
       case HealthPacket.Pong _ -> {
         prober.onPong(sender.actor(), now);
@@ -323,6 +334,7 @@ public final class HealthProtocol {
     monitor.markProbedOutdated();
     gossip.sendDigest(ring.nextRelay(), now);
     gossip.sendDigest(ring.sampleOffRing(random), now);
+    revalidator.tick();
     if (!nextRepeat.isAfter(now)) {
       nextRepeat = now.plus(REPEAT_INTERVAL);
       prober.repeatFindings(now);

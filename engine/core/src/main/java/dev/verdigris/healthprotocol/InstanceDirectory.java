@@ -1,6 +1,7 @@
 package dev.verdigris.healthprotocol;
 
 import dev.verdigris.model.ActorId;
+import java.util.List;
 import java.util.Set;
 
 /// The catalog as the [HealthProtocol] reads it. The methods are called on the protocol's thread and
@@ -10,6 +11,21 @@ public interface InstanceDirectory {
   boolean isOwner(ActorId actor);
 
   Set<String> instancesOf(ActorId owner);
+
+  /// Returns the instances that an announcement of their owner could hide, and that none hides yet.
+  default List<HealthPacket.Listed> listedOf(ActorId owner) {
+    return List.of();
+  }
+
+  /// Returns whether the changes of peers fail or wait, so that the rows may be outdated.
+  default boolean isUnableToApply() {
+    return false;
+  }
+
+  /// Returns whether this node has applied everything that its peers had when it met them.
+  default boolean isCaughtUp() {
+    return true;
+  }
 
   /// Returns whether the instance of a request exists, in the form that the request has seen.
   default boolean isTargetOf(HealthEntry.DeregistrationRequest request) {

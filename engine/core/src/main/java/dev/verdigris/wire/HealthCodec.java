@@ -20,6 +20,7 @@ public final class HealthCodec {
   private static final int HEADS = 3;
   private static final int PING = 4;
   private static final int PONG = 5;
+  private static final int REVALIDATE = 6;
 
   private HealthCodec() {}
 
@@ -55,6 +56,14 @@ public final class HealthCodec {
       }
       case HealthPacket.Ping _ -> out.u8(PING);
       case HealthPacket.Pong _ -> out.u8(PONG);
+      case HealthPacket.Revalidate(var instances) -> {
+        out.u8(REVALIDATE);
+        out.count(instances.size(), ITEMS_MAX, "instances");
+        for (HealthPacket.Listed each : instances) {
+          HealthEntryCodec.writeText(out, each.instance());
+          out.fixed64(each.endpointHash());
+        }
+      }
     }
     return out.toBytes();
   }
@@ -93,6 +102,7 @@ public final class HealthCodec {
           case HEADS -> readHeads(in);
           case PING -> new HealthPacket.Ping();
           case PONG -> new HealthPacket.Pong();
+          case REVALIDATE -> readRevalidate(in);
           default -> null;
         };
     return body == null ? null : new HealthPacket(sender, to, body);
@@ -130,6 +140,15 @@ public final class HealthCodec {
       heads.add(readHead(in));
     }
     return new HealthPacket.Heads(first, last, heads, in.u8("flag") != 0);
+  }
+
+  private static HealthPacket.Revalidate readRevalidate(WireReader in)
+      throws MalformedMessageException {
+    var instances = new ArrayList<HealthPacket.Listed>();
+    for (int i = in.count(ITEMS_MAX, 1 + Long.BYTES, "instances"); i > 0; i--) {
+      instances.add(new HealthPacket.Listed(HealthEntryCodec.readInstance(in), in.fixed64("hash")));
+    }
+    return new HealthPacket.Revalidate(instances);
   }
 
   private static Head readHead(WireReader in) throws MalformedMessageException {

@@ -152,7 +152,7 @@ final class HealthEntryCodec {
     return instance;
   }
 
-  private static String readInstance(WireReader in) throws MalformedMessageException {
+  static String readInstance(WireReader in) throws MalformedMessageException {
     String id = readText(in);
     if (!HealthEntry.canCarry(id)) {
       throw new MalformedMessageException("the instance ID is too long");

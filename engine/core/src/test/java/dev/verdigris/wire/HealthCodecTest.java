@@ -62,7 +62,10 @@ class HealthCodecTest {
             new HealthPacket.Heads(ONE, TWO, List.of(new Head(TWO, 7, 9)), true),
             "03" + ONE_HEX + TWO_HEX + "01" + TWO_HEX + "0709" + "01"),
         Arguments.of(new HealthPacket.Ping(), "04"),
-        Arguments.of(new HealthPacket.Pong(), "05"));
+        Arguments.of(new HealthPacket.Pong(), "05"),
+        Arguments.of(
+            new HealthPacket.Revalidate(List.of(new HealthPacket.Listed("w", 3))),
+            "06" + "01" + "0177" + "0000000000000003"));
   }
 
   @ParameterizedTest

@@ -189,7 +189,7 @@ final class ActorRuntime implements NodeContext, ReplicaVerifier.Host {
     peerLink.attach(transport, sessions);
     bootstrap = new Bootstrap(gossip.bootstrap(), gossipAddress);
     applier = new ChangeApplier(store, inbox, catchUp, termination::fail);
-    relay = new RecordRelay(new RelayHost(this, transport, applier));
+    relay = new RecordRelay(new RelayHost(this, transport));
     peerLink.setRelay(relay);
     positions = resources.add("positions", new Positions(store, inbox));
     driver =
@@ -612,6 +612,11 @@ final class ActorRuntime implements NodeContext, ReplicaVerifier.Host {
   @Override
   public Timestamp hybridTime() {
     return clock.now();
+  }
+
+  @Override
+  public boolean isUnableToApply() {
+    return applier.isUnableToApply();
   }
 
   @Override

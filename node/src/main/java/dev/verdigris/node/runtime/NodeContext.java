@@ -169,6 +169,9 @@ public interface NodeContext {
   /// Returns the time of the hybrid logical clock.
   Timestamp hybridTime();
 
+  /// Returns whether the changes of peers fail, or have waited for the database for seconds. Does not block.
+  boolean isUnableToApply();
+
   /// Sends a datagram of the health protocol, best effort. It waits behind no replicated data.
   void sendHealth(NodeAddress to, HealthPacket packet);
 

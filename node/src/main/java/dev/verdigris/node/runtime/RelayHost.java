@@ -9,8 +9,7 @@ import java.util.List;
 import java.util.Map;
 
 /// Connects a [RecordRelay] to its actor.
-record RelayHost(NodeContext node, QuicTransport transport, ChangeApplier applier)
-    implements RecordRelay.Host {
+record RelayHost(NodeContext node, QuicTransport transport) implements RecordRelay.Host {
   @Override
   public InetSocketAddress address() {
     return node.gossipAddress();
@@ -38,7 +37,7 @@ record RelayHost(NodeContext node, QuicTransport transport, ChangeApplier applie
 
   @Override
   public boolean isUnableToApply() {
-    return applier.isUnableToApply();
+    return node.isUnableToApply();
   }
 
   @Override

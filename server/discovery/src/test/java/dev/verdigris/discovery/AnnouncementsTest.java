@@ -54,8 +54,12 @@ class AnnouncementsTest {
   }
 
   private void stallWriters() throws InterruptedException {
-    var stalled = new CountDownLatch(2);
-    for (TestNode each : List.of(a, b)) {
+    stallWritersOf(List.of(a, b));
+  }
+
+  private void stallWritersOf(List<TestNode> targets) throws InterruptedException {
+    var stalled = new CountDownLatch(targets.size());
+    for (TestNode each : targets) {
       inBackground(
           () ->
               each.context()
@@ -174,6 +178,25 @@ class AnnouncementsTest {
     b.register("{'name':'web'}");
 
     a.expect("web", "b/web=passing");
+  }
+
+  @Test
+  void stalledNodeLearnsOfADeregistrationThatItMissedBeforeTheOwnerRestarted() throws Exception {
+    b.register("{'name':'kept'}");
+    a.expect("kept", "b/kept=passing");
+    stallWritersOf(List.of(a));
+    a.port.isCutOff = true;
+    b.registry().deregister("b", "web");
+    eventually(
+        () -> assertThat(b.query("SELECT id FROM discovery_services")).containsExactly("kept"));
+    b.stop();
+    b.start();
+
+    a.port.isCutOff = false;
+
+    a.expect("web");
+    a.expect("kept", "b/kept=passing");
+    assertThat(a.query("SELECT id FROM discovery_services")).contains("web");
   }
 
   @Test

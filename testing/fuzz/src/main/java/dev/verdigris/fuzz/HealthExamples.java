@@ -43,7 +43,8 @@ final class HealthExamples {
             new HealthPacket.Digest(List.of(1, -1)),
             new HealthPacket.Heads(ONE, TWO, List.of(HEAD), true),
             new HealthPacket.Ping(),
-            new HealthPacket.Pong());
+            new HealthPacket.Pong(),
+            new HealthPacket.Revalidate(List.of(new HealthPacket.Listed("w", 1))));
     return Stream.concat(withoutEntries, ENTRIES.stream().map(HealthExamples::updatesOf))
         .map(body -> HealthCodec.encode(new HealthPacket(SENDER, TWO, body)))
         .toList();

@@ -363,6 +363,16 @@ public final class CatalogEditor {
     return entry == null ? Map.of() : Collections.unmodifiableMap(entry.services);
   }
 
+  /// Returns those of [#servicesOf] that are neither mirrored nor hidden by an announcement.
+  public List<Service> registeredServicesOf(String node) {
+    NodeEntry entry = entries.get(node);
+    return entry == null
+        ? List.of()
+        : entry.services.values().stream()
+            .filter(each -> !entry.mirrored.contains(each.id()) && !entry.announced.hides(each))
+            .toList();
+  }
+
   /// Returns the checks that are stored for one instance.
   public List<Check> checksOf(String node, String serviceId) {
     NodeEntry entry = entries.get(node);

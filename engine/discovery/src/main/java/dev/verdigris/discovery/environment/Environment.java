@@ -62,6 +62,11 @@ public interface Environment {
   /// Returns whether this node has applied everything that its peers had when it met them.
   boolean isCaughtUp();
 
+  /// Returns whether the changes of peers fail, or have waited for the database for seconds. Does not block.
+  default boolean isUnableToApply() {
+    return false;
+  }
+
   /// Returns the time since this node began to catch up. On a busy host, that is long before
   /// discovery starts.
   Duration sinceCatchUpBegan();

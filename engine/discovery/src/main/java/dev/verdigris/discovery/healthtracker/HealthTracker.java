@@ -99,7 +99,7 @@ public final class HealthTracker implements AutoCloseable {
     settings = new HealthProtocol.Settings(unsupervisedMax, false, false);
     trimmedAt = node.now();
     thread = new HealthLoop(node, catalog, this::poll);
-    directory = new OwnerDirectory(thread::editor, node.probes());
+    directory = new OwnerDirectory(thread::editor, node);
   }
 
   /// Starts to follow the membership and the announcements of peers. Call this before any other
@@ -404,6 +404,11 @@ public final class HealthTracker implements AutoCloseable {
   /// In a task: returns whether the row of one of this node's checks lacks its last result.
   public boolean isAheadOfRow(String checkId) {
     return thread.editor().isAheadOfRow(localName(), checkId);
+  }
+
+  /// In a task: see [HealthProtocol#forgetRegistration].
+  public void forgetRegistration(String instance) {
+    protocol().forgetRegistration(instance);
   }
 
   /// In a task: see [HealthProtocol#announceUnchecked].

@@ -1,13 +1,14 @@
 package dev.verdigris.discovery.healthtracker;
 
 import dev.verdigris.discovery.catalog.CatalogEditor;
-import dev.verdigris.discovery.environment.Probes;
+import dev.verdigris.discovery.environment.Environment;
 import dev.verdigris.discovery.model.Check;
 import dev.verdigris.discovery.model.Node;
 import dev.verdigris.discovery.model.Service;
 import dev.verdigris.discovery.model.Status;
 import dev.verdigris.discovery.tables.CatalogRows;
 import dev.verdigris.healthprotocol.HealthEntry;
+import dev.verdigris.healthprotocol.HealthPacket;
 import dev.verdigris.healthprotocol.InstanceDirectory;
 import dev.verdigris.healthprotocol.ProbePlan;
 import dev.verdigris.model.ActorId;
@@ -33,7 +34,7 @@ final class OwnerDirectory implements InstanceDirectory {
   private record CachedTests(List<Check> checks, PeerTests tests) {}
 
   private final Supplier<CatalogEditor> editor;
-  private final Probes probes;
+  private final Environment environment;
   private final Map<String, ActorId> owners = new HashMap<>();
 
   /// An actor has a second name only while it is being renamed, or if a user forges a row.
@@ -42,8 +43,8 @@ final class OwnerDirectory implements InstanceDirectory {
   /// A port is tested up to eight times per second, and each test needs the parsed checks.
   private final LinkedHashMap<InstanceKey, CachedTests> cachedTests = new LinkedHashMap<>();
 
-  OwnerDirectory(Supplier<CatalogEditor> editor, Probes probes) {
-    this.probes = probes;
+  OwnerDirectory(Supplier<CatalogEditor> editor, Environment environment) {
+    this.environment = environment;
     this.editor = editor;
   }
 
@@ -128,6 +129,23 @@ final class OwnerDirectory implements InstanceDirectory {
   }
 
   @Override
+  public List<HealthPacket.Listed> listedOf(ActorId owner) {
+    return editor.get().registeredServicesOf(nameOf(owner)).stream()
+        .map(each -> new HealthPacket.Listed(each.id(), each.endpointHash()))
+        .toList();
+  }
+
+  @Override
+  public boolean isUnableToApply() {
+    return environment.isUnableToApply();
+  }
+
+  @Override
+  public boolean isCaughtUp() {
+    return environment.isCaughtUp();
+  }
+
+  @Override
   public Set<String> remotelyProbed(ActorId owner) {
     return isOwner(owner) ? editor.get().remotelyProbed(nameOf(owner)) : Set.of();
   }
@@ -156,7 +174,7 @@ final class OwnerDirectory implements InstanceDirectory {
     String address = service == null ? null : addressOf(owner, service);
     return service != null
         && address != null
-        && probes.mayProbe(address, isOwnerOnLoopback)
+        && environment.probes().mayProbe(address, isOwnerOnLoopback)
         && (service.port() != 0
             || !Objects.requireNonNull(testsOf(owner, instance)).ports().isEmpty());
   }

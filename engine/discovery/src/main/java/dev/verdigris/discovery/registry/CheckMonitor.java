@@ -391,6 +391,15 @@ final class CheckMonitor {
         });
   }
 
+  /// Ends a registration without an announcement.
+  void forgetRegistration(String id) {
+    whileOpen(
+        () -> {
+          announceMove(id);
+          health.forgetRegistration(id);
+        });
+  }
+
   private void announceMove(String id) {
     Registration waiting = moves.remove(id);
     if (waiting != null) {

@@ -457,6 +457,7 @@ final class Registrations implements AutoCloseable {
         monitor.announceRegistration(id, null, false);
       } else {
         returnedToConsul.add(id);
+        monitor.forgetRegistration(id);
       }
       onChange.accept(CatalogKey.ofService(node, id));
     }

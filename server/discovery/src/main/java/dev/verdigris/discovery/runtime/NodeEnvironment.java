@@ -106,6 +106,11 @@ record NodeEnvironment(
   }
 
   @Override
+  public boolean isUnableToApply() {
+    return node.isUnableToApply();
+  }
+
+  @Override
   public Duration sinceCatchUpBegan() {
     return node.catchUp().elapsed();
   }
