@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -72,6 +73,31 @@ class ClusterBehaviorTest {
       cluster.run(Duration.ofMinutes(1));
       cluster.write(0, INSERT, 1, "isolated", 80);
       cluster.run(Duration.ofSeconds(5));
+
+      cluster.heal(0);
+
+      cluster.run(Duration.ofSeconds(5));
+      for (int node = 0; node < hosts; node++) {
+        assertThat(names(cluster, node)).containsExactly("isolated");
+      }
+    }
+  }
+
+  /// No peer has declared the writer down, so its return does not look like the end of a partition.
+  @Test
+  void writeOfANodeThatStartsBeforeItsNetworkReachesAllMembersWithinFiveSeconds() {
+    int hosts = 6;
+    try (var cluster = new SimCluster(SimConfig.withoutFaults(hosts), 1)) {
+      cluster.run(SETTLING_TIME);
+      cluster.leave(0);
+      cluster.run(Duration.ofSeconds(1));
+      cluster.crash(0);
+      cluster.run(Duration.ofMinutes(1));
+      cluster.isolate(0);
+      cluster.restart(0);
+      cluster.run(Duration.ofMillis(100));
+      cluster.write(0, INSERT, 1, "isolated", 80);
+      cluster.run(Duration.ofSeconds(2));
 
       cluster.heal(0);
 

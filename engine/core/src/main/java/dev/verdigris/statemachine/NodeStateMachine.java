@@ -86,6 +86,7 @@ public final class NodeStateMachine {
   private @Nullable Identity rebroadcastIdentity;
 
   private long rebroadcastIncarnation;
+  private boolean wasCaughtUpAtRebroadcast;
   private DbVersion rebroadcastVersion = DbVersion.ZERO;
   private boolean wasIsolated = true;
   private long otherClusterPushes;
@@ -525,10 +526,16 @@ public final class NodeStateMachine {
   /// because peers may have missed writes made while or just before this node was offline. A peer that receives it detects the
   /// gap immediately instead of at a later sync. Each version is rebroadcast at most once, however
   /// often this node is declared down.
+  ///
+  /// It does the same when this node has caught up. Until then, its members are those of the previous
+  /// run, so its writes may have reached none of them.
   private void rebroadcastLatestVersion(Consumer<? super Effect> out) {
     Identity self = swim.self();
     if (swim.peerCount() > 0
-        && (!self.equals(rebroadcastIdentity) || swim.incarnation() != rebroadcastIncarnation)) {
+        && (!self.equals(rebroadcastIdentity)
+            || swim.incarnation() != rebroadcastIncarnation
+            || catchUp.isCaughtUp() != wasCaughtUpAtRebroadcast)) {
+      wasCaughtUpAtRebroadcast = catchUp.isCaughtUp();
       rebroadcastIncarnation = swim.incarnation();
       rebroadcastIdentity = self;
       DbVersion latest = versionVector.get(self.actor()).head();
