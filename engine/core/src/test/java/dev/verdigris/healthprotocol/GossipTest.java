@@ -31,7 +31,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /// Tests the replication of logs between three nodes that are connected without delay.
-class GossipTest implements InstanceDirectory {
+class GossipTest implements DirectoryWithoutProbes {
   private static final Duration STEP = Duration.ofMillis(5);
 
   private final TreeMap<ActorId, HealthProtocol> running = new TreeMap<>();
@@ -284,30 +284,5 @@ class GossipTest implements InstanceDirectory {
   @Override
   public Set<String> instancesOf(ActorId owner) {
     return Set.of();
-  }
-
-  @Override
-  public Set<String> remotelyProbed(ActorId owner) {
-    return Set.of();
-  }
-
-  @Override
-  public boolean isPassing(ActorId owner, String instance) {
-    return false;
-  }
-
-  @Override
-  public boolean isProbeable(ActorId owner, String instance, boolean isOwnerOnLoopback) {
-    return false;
-  }
-
-  @Override
-  public boolean mayOutliveOwner(ActorId owner, String instance) {
-    return true;
-  }
-
-  @Override
-  public ProbePlan planOf(ActorId owner, String instance) {
-    return new ProbePlan(1, List.of(), true);
   }
 }

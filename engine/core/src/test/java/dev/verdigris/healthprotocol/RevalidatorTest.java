@@ -21,7 +21,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-class RevalidatorTest implements InstanceDirectory {
+class RevalidatorTest implements DirectoryWithoutProbes {
   private static final Moment NOW = Moment.START;
 
   private final List<HealthPacket> sent = new ArrayList<>();
@@ -152,30 +152,5 @@ class RevalidatorTest implements InstanceDirectory {
   @Override
   public Set<String> instancesOf(ActorId owner) {
     return Set.of("only-a-row");
-  }
-
-  @Override
-  public Set<String> remotelyProbed(ActorId owner) {
-    return Set.of();
-  }
-
-  @Override
-  public boolean isPassing(ActorId owner, String instance) {
-    return false;
-  }
-
-  @Override
-  public boolean isProbeable(ActorId owner, String instance, boolean isOwnerOnLoopback) {
-    return false;
-  }
-
-  @Override
-  public boolean mayOutliveOwner(ActorId owner, String instance) {
-    return true;
-  }
-
-  @Override
-  public ProbePlan planOf(ActorId owner, String instance) {
-    return new ProbePlan(1, List.of(), true);
   }
 }
