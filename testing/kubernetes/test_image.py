@@ -15,8 +15,8 @@ ADDRESS = "192.0.2.220"
 USER = 4321
 CONFIG = """
 db.path = "/data/store.db"
-api.addr = "127.0.0.1:51002"
-gossip.addr = "127.0.0.1:51001"
+api.addr = "127.0.0.1:21002"
+gossip.addr = "127.0.0.1:21001"
 gossip.plaintext = true
 """
 
@@ -53,8 +53,8 @@ def test_corrosions_command_runs_as_any_user_on_the_configured_address(
     with subprocess.Popen(command("corrosion", "agent"), start_new_session=True) as node:
         try:
             await_true("the admin socket", lambda: succeeds("health"))
-            assert succeeds("corrosion", "query", "--api-addr", "127.0.0.1:51002", "SELECT 1")
-            for port in 8080, 51002:
+            assert succeeds("corrosion", "query", "--api-addr", "127.0.0.1:21002", "SELECT 1")
+            for port in 8080, 21002:
                 with pytest.raises(ConnectionRefusedError):
                     socket.create_connection((ADDRESS, port))
         finally:

@@ -16,7 +16,10 @@ from harness.node import Node
 from harness.processes import run
 from harness.waiting import POLL_SECONDS, await_true
 
-API_PORT = 51002
+# Below the kernel's ephemeral ports. A client that polls a closed port in that range can get it as
+# its source port. It then connects to itself, and the node cannot bind the port.
+GOSSIP_PORT = 21001
+API_PORT = 21002
 
 _CONFIG = """
 [db]
@@ -35,7 +38,7 @@ addr = "127.0.0.1:{api_port}"
 
 
 def gossip_address(number: int) -> str:
-    return f"[{address(number)}]:51001"
+    return f"[{address(number)}]:{GOSSIP_PORT}"
 
 
 class Host:
