@@ -119,7 +119,13 @@ final class LiveEngine implements AutoCloseable {
     this.runners = runners;
     this.before = snapshot(store);
     this.after = snapshot(store);
-    this.results = new ResultWriter(config.directory());
+    try {
+      this.results = new ResultWriter(config.directory());
+    } catch (RuntimeException e) {
+      before.close();
+      after.close();
+      throw e;
+    }
     this.subscriptionIds = new SubscriptionIds(results, registry);
     this.history = new ChangeHistory(results, registry, config.historyBytesMax());
     this.publisher = new ChangePublisher(results, history);
@@ -129,6 +135,10 @@ final class LiveEngine implements AutoCloseable {
     this.openedNanos = now();
     this.lastMaintenanceNanos = openedNanos;
     this.lastPruneNanos = lastMaintenanceNanos;
+  }
+
+  /// Starts the stored queries. Call this first, and close the engine even if it fails.
+  void load() {
     for (ResultWriter.StoredQuery stored : results.load()) {
       var query = new LiveQuery(stored, registry.bufferedBytes());
       query.setIdleSince(now());

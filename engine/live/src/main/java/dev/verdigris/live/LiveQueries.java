@@ -78,7 +78,7 @@ public final class LiveQueries implements AutoCloseable {
     private final LiveThread live;
     private final WorkerPool<QueryRunner> runners;
     private final WorkerPool<ResultReader> readers;
-    private volatile boolean failed;
+    private volatile @Nullable Throwable failure;
 
     private Session() {
       ResultTables.prepare(config.directory());
@@ -107,7 +107,7 @@ public final class LiveQueries implements AutoCloseable {
     }
 
     private void onFailure(Throwable cause) {
-      failed = true;
+      failure = cause;
       for (LiveQuery query : registry.all()) {
         query.accepted().fail(new BlockingReply.StoppedException());
         query.setFailure(EventStream.Failure.UNAVAILABLE);
@@ -129,7 +129,7 @@ public final class LiveQueries implements AutoCloseable {
       registry.all().forEach(query -> query.channel().end(null));
       readers.close();
       registry.bufferedBytes().close();
-      if (!failed) {
+      if (failure == null) {
         ResultTables.close(config.directory());
       }
     }
@@ -164,12 +164,15 @@ public final class LiveQueries implements AutoCloseable {
           failure);
     }
     var opened = new LiveQueries(store, config);
+    Session first = opened.session;
     try {
-      opened.session.awaitLoaded();
+      first.awaitLoaded();
       return opened;
-    } catch (BlockingReply.StoppedException failure) {
+    } catch (BlockingReply.StoppedException _) {
       opened.close();
-      throw new IllegalStateException("live queries cannot be opened", failure);
+      throw first.failure instanceof RuntimeException cause
+          ? cause
+          : new IllegalStateException("live queries cannot be opened", first.failure);
     }
   }
 
@@ -371,7 +374,7 @@ public final class LiveQueries implements AutoCloseable {
   ///     appear to be missing
   public void requireAvailable() {
     Session current = session;
-    if (current.failed || current.live.isEnded()) {
+    if (current.failure != null || current.live.isEnded()) {
       throw unavailable();
     }
   }

@@ -68,6 +68,7 @@ final class LiveThread implements FeedListener, AutoCloseable {
   private void run(Supplier<LiveEngine> supplier, Consumer<Throwable> onFailure) {
     engineLock.lock(); // Stays locked when the thread ends.
     try (LiveEngine engine = supplier.get()) {
+      engine.load();
       while (!closed) {
         signaled = false;
         Consumer<LiveEngine> task = tasks.poll();
