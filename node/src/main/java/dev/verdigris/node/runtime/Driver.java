@@ -14,11 +14,11 @@ import dev.verdigris.protocol.Event;
 import dev.verdigris.protocol.Message;
 import dev.verdigris.protocol.PersistedMember;
 import dev.verdigris.protocol.TombstoneGcState;
-import dev.verdigris.store.StoreException;
 import dev.verdigris.store.database.Store;
 import dev.verdigris.wire.MessageCodec;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// blocks it: slow work goes to the writer's queue, the transport or another thread.
 final class Driver implements Consumer<Effect>, AutoCloseable {
   private static final System.Logger LOG = System.getLogger(Driver.class.getName());
+  private static final Duration SAVE_RETRY_DELAY = Duration.ofSeconds(5);
 
   private final QuicTransport transport;
   private final SyncSessions sessions;
@@ -38,6 +39,8 @@ final class Driver implements Consumer<Effect>, AutoCloseable {
   private final ChangeApplier applier;
   private final Positions positions;
   private final StalenessHandler staleness;
+  private final StateSaver<List<PersistedMember>> memberSaver;
+  private final StateSaver<TombstoneGcState> gcStateSaver;
   private final EventLogger logger = new EventLogger();
   private final DropLogAggregator eventLog = new DropLogAggregator(System::nanoTime, logger::log);
 
@@ -61,6 +64,8 @@ final class Driver implements Consumer<Effect>, AutoCloseable {
     this.staleness = storage.staleness();
     this.applier = applier;
     this.inbox = inbox;
+    memberSaver = new StateSaver<>("member list", store::saveMembers, SAVE_RETRY_DELAY);
+    gcStateSaver = new StateSaver<>("tombstone GC state", store::saveGcState, SAVE_RETRY_DELAY);
   }
 
   /// Thread-safe.
@@ -91,10 +96,8 @@ final class Driver implements Consumer<Effect>, AutoCloseable {
       case Effect.CloseSync(var id, var end) -> sessions.close(id, end);
       case Effect.Rebroadcast(var version) -> publisher.republishLastChunk(version);
       case Effect.ResolveBootstrap _ -> resolveBootstrap();
-      case Effect.SaveMembers(var members) ->
-          Thread.ofVirtual().name("save-members").start(() -> saveMembers(members));
-      case Effect.SaveGcState(var gcState) ->
-          Thread.ofVirtual().name("save-gc-state").start(() -> saveGcState(gcState));
+      case Effect.SaveMembers(var members) -> memberSaver.save(members);
+      case Effect.SaveGcState(var gcState) -> gcStateSaver.save(gcState);
       case Effect.AllowTombstoneGc(var now, var retention) ->
           store.allowTombstoneGc(now, retention);
       case Effect.CompareKeys task -> staleness.compare(task);
@@ -151,21 +154,5 @@ final class Driver implements Consumer<Effect>, AutoCloseable {
   /// May be called on any thread.
   void resolveBootstrap() {
     Thread.ofVirtual().name("bootstrap").start(() -> inbox.submit(bootstrap.resolve()));
-  }
-
-  private void saveMembers(List<PersistedMember> members) {
-    try {
-      store.saveMembers(members);
-    } catch (StoreException failure) {
-      LOG.log(Level.WARNING, "cannot save the member list reason={0}", failure.getMessage());
-    }
-  }
-
-  private void saveGcState(TombstoneGcState gcState) {
-    try {
-      store.saveGcState(gcState);
-    } catch (StoreException failure) {
-      LOG.log(Level.WARNING, "cannot save the tombstone GC state reason={0}", failure.getMessage());
-    }
   }
 }
