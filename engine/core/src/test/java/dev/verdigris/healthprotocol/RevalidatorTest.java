@@ -87,6 +87,17 @@ class RevalidatorTest implements DirectoryWithoutProbes {
     assertThat(answerTo("same", "moved", "gone")).isEmpty();
   }
 
+  /// Consul has taken the instance back, and its mirrored row has another endpoint.
+  @Test
+  void ownerDoesNotAnnounceTheEndpointOfAForgottenRegistration() {
+    announcePresence();
+    revalidator.onAnnounced(new Registration("only-a-row", true, 3));
+
+    revalidator.forget("only-a-row");
+
+    assertThat(answerTo("only-a-row")).isEmpty();
+  }
+
   @Test
   void startingOwnerAnnouncesNothing() {
     assertThat(answerTo("web")).isEmpty();
