@@ -25,6 +25,8 @@ api() {
         -H "authorization: Bearer $(cat /var/lib/verdigris/pki/admin-token)" \
         -H 'content-type: application/json' "https://127.0.0.1:8080$1" --data "$2"
 }
+# Under emulation, a node's first TLS handshake can take longer than the 10 s that it allows.
+warm_up_tls() { verdigris query 'SELECT 1' || verdigris query 'SELECT 1'; }
 uses_cache() { grep -q " $2/cache/[0-9]*\.aot$" "/proc/$1/maps"; }
 """
 
@@ -34,6 +36,7 @@ echo VERDIGRIS_JAVA_OPTS=-Dverdigris.socket-hold-seconds=900 >/etc/default/verdi
 apt-get install --yes ./previous.deb
 echo 'CREATE TABLE apps (name TEXT NOT NULL PRIMARY KEY);' >/etc/verdigris/schema/apps.sql
 verdigris init
+warm_up_tls
 verdigris exec "INSERT INTO apps VALUES ('web')"
 verdigris service register --name web --port 80
 await has_instance
@@ -45,6 +48,7 @@ apt-get install --yes --reinstall ./new.deb
 [ "$(actor)" = "$before" ]
 uses_cache "$(pid)" /usr/lib/verdigris
 [ "$(find /usr/lib/verdigris /var/lib/verdigris /root -name '*.aot' | wc -l)" = 1 ]
+warm_up_tls
 [ "$(verdigris query 'SELECT * FROM apps')" = web ]
 await has_instance
 """
