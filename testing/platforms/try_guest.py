@@ -25,7 +25,7 @@ api() {
         -H "authorization: Bearer $(cat /var/lib/verdigris/pki/admin-token)" \
         -H 'content-type: application/json' "https://127.0.0.1:8080$1" --data "$2"
 }
-# Under emulation, a node's first TLS handshake can take longer than the 10 s that it allows.
+# Under emulation, a node's first TLS request can fail, probably on the 10 s handshake timeout.
 warm_up_tls() { verdigris query 'SELECT 1' || verdigris query 'SELECT 1'; }
 uses_cache() { grep -q " $2/cache/[0-9]*\.aot$" "/proc/$1/maps"; }
 """
