@@ -283,7 +283,7 @@ public final class LiveQueries implements AutoCloseable {
             origin,
             config.nanoClock().getAsLong(),
             current.registry.bufferedBytes());
-    current.live.submit(engine -> engine.start(query));
+    current.live.submit(engine -> engine.queries().start(query));
     return query;
   }
 
@@ -293,7 +293,8 @@ public final class LiveQueries implements AutoCloseable {
       Session current, QueryStream stream, Function<SubscriptionIds, Optional<UUID>> admission) {
     UUID id = null;
     try {
-      id = call(current, engine -> admission.apply(engine.subscriptionIds())).orElse(null);
+      id =
+          call(current, engine -> admission.apply(engine.queries().subscriptionIds())).orElse(null);
       return id;
     } finally {
       if (id == null) {
@@ -414,7 +415,7 @@ public final class LiveQueries implements AutoCloseable {
         current,
         engine -> {
           for (LiveQuery query : current.registry.all()) {
-            engine.subscriptionIds().revokeAfterFork(query, mayBeMemoryCopy);
+            engine.queries().subscriptionIds().revokeAfterFork(query, mayBeMemoryCopy);
           }
           return true;
         });

@@ -190,10 +190,10 @@ final class LiveThread implements FeedListener, AutoCloseable {
         engine -> {
           engine.step(); // Publishes all committed writes.
           if (request.decided.compareAndSet(false, true)) {
-            engine.releaseSnapshot();
+            engine.snapshots().release();
             request.released.countDown();
             Threads.await(request.resume);
-            engine.reacquireSnapshot();
+            engine.snapshots().reacquire();
             request.reacquired.countDown();
           }
         });

@@ -95,19 +95,19 @@ final class QueryRunner implements WorkerPool.Resources {
       Admission admission = new Admission.Outdated();
       while (admission instanceof Admission.Outdated) {
         QueryCompiler.Compiled compiled = compiler.compile(query.sql());
-        admission = live.call(engine -> engine.admit(query, compiled));
+        admission = live.call(engine -> engine.queries().admit(query, compiled));
       }
       if (admission instanceof Admission.Run run) {
         run(run);
       }
     } catch (SqliteException | SubscriptionRejectedException rejection) {
       if (!live.isClosing()) {
-        live.submit(engine -> engine.reject(query, rejection));
+        live.submit(engine -> engine.queries().reject(query, rejection));
       }
     } catch (BlockingReply.StoppedException _) {
       // The engine has stopped, so the result cannot be reported.
     } catch (RuntimeException bug) {
-      live.submit(engine -> engine.reject(query, bug));
+      live.submit(engine -> engine.queries().reject(query, bug));
       throw bug;
     }
   }
@@ -118,7 +118,7 @@ final class QueryRunner implements WorkerPool.Resources {
     try (RunMemory.Reservation _ = memory.reserve(run.query().rows())) {
       evaluate(run);
     } catch (RunMemory.ResultTooLargeException failure) {
-      live.submit(engine -> engine.fail(run, String.valueOf(failure.getMessage())));
+      live.submit(engine -> engine.queries().fail(run, String.valueOf(failure.getMessage())));
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt(); // The node is shutting down.
     }
@@ -140,12 +140,12 @@ final class QueryRunner implements WorkerPool.Resources {
     } catch (SqliteException | RowValues.UnsendableRowException failure) {
       if (!live.isClosing()) {
         String message = failureMessage(failure);
-        live.submit(engine -> engine.fail(run, message));
+        live.submit(engine -> engine.queries().fail(run, message));
       }
     } catch (BlockingReply.StoppedException _) {
       // The engine has stopped, so the result cannot be reported.
     } catch (RuntimeException bug) {
-      live.submit(engine -> engine.fail(run, "internal error"));
+      live.submit(engine -> engine.queries().fail(run, "internal error"));
       throw bug;
     } finally {
       stopTracking();
@@ -216,7 +216,7 @@ final class QueryRunner implements WorkerPool.Resources {
     List<Difference> rest = batch.drain();
     long spent = System.nanoTime() - startedNanos;
     stopTracking(); // The live thread uses the snapshot from here on.
-    live.call(engine -> engine.finishRun(run, rest, snapshot, spent));
+    live.call(engine -> engine.queries().finishRun(run, rest, snapshot, spent));
   }
 
   private static Difference difference(ResultComparator comparator, ResultRow row) {
@@ -244,7 +244,7 @@ final class QueryRunner implements WorkerPool.Resources {
       bytes += DIFFERENCE_BYTES + (cells == null ? 0 : cells.length);
       if (bytes >= bytesMax) {
         List<Difference> full = drain();
-        live.call(engine -> engine.applyBatch(run, full));
+        live.call(engine -> engine.queries().applyBatch(run, full));
       }
     }
 

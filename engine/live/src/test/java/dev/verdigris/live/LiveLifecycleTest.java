@@ -397,7 +397,7 @@ class LiveLifecycleTest {
 
   @Test
   void largeTransactionDelaysOnlyHeavilyAffectedQueries() {
-    int rows = 2 * LiveEngine.SLICES_PER_STEP_MAX;
+    int rows = 2 * WriteEvaluator.SLICES_PER_STEP_MAX;
     node.write(
         "WITH n(i) AS (SELECT 2 UNION ALL SELECT i + 1 FROM n WHERE i < "
             + rows
