@@ -5,8 +5,11 @@ import dev.verdigris.discovery.definition.Definitions;
 import dev.verdigris.discovery.environment.CatalogStore;
 import dev.verdigris.discovery.environment.Environment;
 import dev.verdigris.discovery.environment.Probes;
+import dev.verdigris.discovery.environment.ResultListener;
 import dev.verdigris.discovery.model.Instance;
 import dev.verdigris.discovery.model.Node;
+import dev.verdigris.discovery.model.Service;
+import dev.verdigris.discovery.model.Status;
 import dev.verdigris.discovery.registry.LocalRegistry;
 import dev.verdigris.discovery.registry.RegistrySettings;
 import dev.verdigris.healthprotocol.HealthLimits;
@@ -39,6 +42,21 @@ final class DiscoveryAgent implements Environment, CatalogStore {
   static final Duration KEEP_UNSUPERVISED = Duration.ofMinutes(10);
   static final Duration RESTART_GRACE = Duration.ofSeconds(30);
 
+  /// The application's own table, whose rows become instances if [DiscoveryCluster#hasSqlServices].
+  static final String MACHINES = "machines";
+
+  static final String MACHINES_SCHEMA =
+      """
+      CREATE TABLE machines (
+        host TEXT NOT NULL, id TEXT NOT NULL, app TEXT, ip TEXT, port INTEGER, status TEXT,
+        PRIMARY KEY (host, id));
+      """;
+
+  private static final String MACHINES_QUERY =
+      "SELECT app AS service, id, host, ip AS address, port, status FROM machines";
+
+  private static final Duration WORKER_TIMEOUT = Duration.ofSeconds(10);
+
   /// Larger clusters skip the expensive invariants, whose cost grows with the square of the size.
   private static final int CHECKED_HOSTS_MAX = 20;
 
@@ -67,6 +85,9 @@ final class DiscoveryAgent implements Environment, CatalogStore {
     CompletableFuture<Boolean> replaceDownNodes(SimProcess process, Map<String, Long> sinceMillis);
 
     Changes subscribe(Runnable wake);
+
+    /// Runs `wake` whenever rows of `machines` may have changed, until the process ends.
+    void followMachines(Runnable wake);
   }
 
   final SimProcess process;
@@ -123,7 +144,36 @@ final class DiscoveryAgent implements Environment, CatalogStore {
     if (!applied.isDone() || applied.isCompletedExceptionally()) {
       throw new AssertionError("the definition files were not applied: " + applied);
     }
+    if (cluster.hasSqlServices) {
+      registry.sqlServices().configure(Map.of(MACHINES, MACHINES_QUERY));
+    }
     registry.startPublishing(() -> {});
+  }
+
+  /// Writes a row of `machines` for this host, as its worker would.
+  CompletableFuture<Boolean> putMachine(Service machine, Status status) {
+    return execute(
+        "INSERT INTO machines VALUES (?, ?, ?, ?, ?, ?) ON CONFLICT (host, id) DO UPDATE SET app ="
+            + " excluded.app, ip = excluded.ip, port = excluded.port, status = excluded.status",
+        host.name,
+        machine.id(),
+        machine.name(),
+        machine.address(),
+        machine.port(),
+        status.label());
+  }
+
+  CompletableFuture<Boolean> deleteMachine(String id) {
+    return execute("DELETE FROM machines WHERE host = ? AND id = ?", host.name, id);
+  }
+
+  private CompletableFuture<Boolean> execute(String sql, Object... parameters) {
+    return write(
+        WORKER_TIMEOUT,
+        rows -> {
+          rows.execute(sql, parameters);
+          return true;
+        });
   }
 
   /// Ends the process. Only the file of registrations survives.
@@ -353,5 +403,13 @@ final class DiscoveryAgent implements Environment, CatalogStore {
   @Override
   public Changes subscribe(boolean includesImported, Runnable wake) {
     return database.subscribe(wake);
+  }
+
+  @Override
+  public Follower follow(String sql, ResultListener listener) {
+    var query = new DiscoveryLiveQuery(database.connection(), sql, listener, newQueue("live"));
+    database.followMachines(query.wake);
+    query.wake.run();
+    return query;
   }
 }

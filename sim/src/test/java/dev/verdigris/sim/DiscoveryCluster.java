@@ -81,6 +81,9 @@ final class DiscoveryCluster implements SimObserver, BugInjection, AutoCloseable
 
   long datagrams;
 
+  /// Whether the agents that start from now on serve the rows of [DiscoveryAgent#MACHINES].
+  boolean hasSqlServices;
+
   /// Null unless connections are modelled and traffic is counted.
   @Nullable DiscoveryTraffic traffic;
 

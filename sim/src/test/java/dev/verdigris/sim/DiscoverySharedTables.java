@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class DiscoverySharedTables implements DiscoveryAgent.Database, AutoCloseable {
   private final Replica replica = DiscoveryStore.openEmpty();
   private final List<Runnable> subscribers = new ArrayList<>();
+  private final List<Runnable> machineFollowers = new ArrayList<>();
   private int publications;
 
   /// Makes every host read all rows again.
@@ -24,6 +25,12 @@ final class DiscoverySharedTables implements DiscoveryAgent.Database, AutoClosea
     List<Runnable> outdated = List.copyOf(subscribers);
     subscribers.clear();
     outdated.forEach(Runnable::run);
+    machineFollowers.forEach(Runnable::run);
+  }
+
+  @Override
+  public void followMachines(Runnable wake) {
+    machineFollowers.add(wake);
   }
 
   @Override

@@ -67,6 +67,7 @@ final class DiscoveryStore implements HostStore, DiscoveryAgent.Database {
 
   private final ActorId actor;
   private final ArrayDeque<Supplier<@Nullable Commit>> writes = new ArrayDeque<>();
+  private final List<Runnable> machineFollowers = new ArrayList<>();
   private byte[] disk;
   private HybridClock clock = new HybridClock(() -> 0);
   private @Nullable Replica replica;
@@ -84,7 +85,7 @@ final class DiscoveryStore implements HostStore, DiscoveryAgent.Database {
   /// Opens a database with the tables and no rows.
   static Replica openEmpty() {
     Replica empty = Replica.open(ReplicaConfig.memory(PLACEHOLDER_ACTOR), new HybridClock(() -> 0));
-    empty.applySchema(List.of(CatalogTables.SCHEMA));
+    empty.applySchema(List.of(CatalogTables.SCHEMA, DiscoveryAgent.MACHINES_SCHEMA));
     empty.connection().exec(DOWN_NODES_TABLE);
     return empty;
   }
@@ -185,12 +186,13 @@ final class DiscoveryStore implements HostStore, DiscoveryAgent.Database {
   @Override
   public SortedMap<ActorId, ActorVersions> apply(Effect.Apply effect) {
     SortedMap<ActorId, ActorVersions> updated = replica().apply(effect).updatedVersions();
-    Subscription current = subscription;
-    if (current != null
-        && effect.batch().stream()
-            .anyMatch(
-                each -> each instanceof Changeset.Full full && !full.coversWholeTransaction())) {
-      current.hasLostKeys = true; // the last chunk also applies those that were buffered
+    if (effect.batch().stream()
+        .anyMatch(each -> each instanceof Changeset.Full full && !full.coversWholeTransaction())) {
+      // The last chunk also applies those that were buffered.
+      machineFollowers.forEach(Runnable::run);
+      if (subscription != null) {
+        subscription.hasLostKeys = true;
+      }
     }
     report(effect.batch());
     return updated;
@@ -201,6 +203,11 @@ final class DiscoveryStore implements HostStore, DiscoveryAgent.Database {
     var created = new Subscription(wake);
     subscription = created;
     return created;
+  }
+
+  @Override
+  public void followMachines(Runnable wake) {
+    machineFollowers.add(wake);
   }
 
   private final class Subscription implements CatalogStore.Changes {
@@ -227,12 +234,17 @@ final class DiscoveryStore implements HostStore, DiscoveryAgent.Database {
 
   private void report(List<? extends Changeset> changesets) {
     Subscription current = subscription;
-    if (current != null) {
-      for (Changeset each : changesets) {
-        if (each instanceof Changeset.Full full) {
-          full.changes().forEach(change -> current.keys.add(keyOf(change)));
+    for (Changeset each : changesets) {
+      for (Change change :
+          each instanceof Changeset.Full full ? full.changes() : List.<Change>of()) {
+        if (change.table().equals(DiscoveryAgent.MACHINES)) {
+          machineFollowers.forEach(Runnable::run);
+        } else if (current != null) {
+          current.keys.add(keyOf(change));
         }
       }
+    }
+    if (current != null) {
       current.wake.run();
     }
   }
@@ -274,6 +286,7 @@ final class DiscoveryStore implements HostStore, DiscoveryAgent.Database {
   @Override
   public void close() {
     writes.clear();
+    machineFollowers.clear();
     subscription = null;
     if (replica != null) {
       replica.close();

@@ -36,12 +36,15 @@ import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.node.lifecycle.ReloadFailedException;
 import dev.verdigris.node.lifecycle.ShutdownStack;
 import dev.verdigris.node.runtime.NodeContext;
+import dev.verdigris.node.status.NodeProblem;
+import dev.verdigris.node.status.ProblemCode;
 import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -216,6 +219,8 @@ final class DiscoveryComponent implements Component<DiscoveryConfig> {
       started
           .add("service definition files", files)
           .configure(initial.services(), initial.servicePaths());
+      registry.sqlServices().configure(initial.sqlServices());
+      node.problems().addSource(this::sqlServiceProblems);
       registry.startPublishing();
       if (queries != null) {
         started.add("prepared queries", queries).start();
@@ -233,6 +238,17 @@ final class DiscoveryComponent implements Component<DiscoveryConfig> {
     }
   }
 
+  private List<NodeProblem> sqlServiceProblems() {
+    return registry.sqlServices().failures().stream()
+        .map(
+            each ->
+                new NodeProblem(
+                    ProblemCode.SQL_SERVICES_FAILING,
+                    Instant.ofEpochMilli(each.sinceMillis()),
+                    each.reason()))
+        .toList();
+  }
+
   @Override
   public synchronized void reload(DiscoveryConfig config) throws ReloadFailedException {
     if (!config.isEnabled()) {
@@ -243,6 +259,7 @@ final class DiscoveryComponent implements Component<DiscoveryConfig> {
     catalog.setLocalNode(
         localNode(node, catalog.localNode().name(), initial.host().datacenter(), config));
     registry.reconfigure(settings(config.limits()));
+    registry.sqlServices().configure(config.sqlServices());
     files.configure(config.services(), config.servicePaths());
     for (FrontEnd<?> each : frontEnds) {
       each.reload(config);
@@ -304,6 +321,18 @@ final class DiscoveryComponent implements Component<DiscoveryConfig> {
                 "verdigris_discovery_instances",
                 "Service instances in the catalog.",
                 catalog::instanceCount),
+            Metric.gauge(
+                "verdigris_discovery_sql_instances",
+                "Service instances that the queries of discovery.sql_services define.",
+                registry.sqlServices()::instanceCount),
+            Metric.gauge(
+                "verdigris_discovery_sql_invalid_rows",
+                "Rows of those queries that are skipped because they are invalid or repeat an ID.",
+                registry.sqlServices()::invalidRowCount),
+            Metric.gauge(
+                "verdigris_discovery_sql_unknown_node_rows",
+                "Rows of those queries that are left out because their node is not in the catalog.",
+                catalog::sqlInstancesWithoutNode),
             Metric.gauge(
                 "verdigris_discovery_local_instances",
                 "Service instances that are registered with this node.",

@@ -114,6 +114,7 @@ public final class DiscoverySection implements ComponentType<DiscoveryConfig> {
                 MAX_SERVICES,
                 MAX_CHECKS));
     keys.addAll(ServicesSection.keys());
+    keys.addAll(SqlServicesSection.keys());
     FrontEnds.ALL.forEach(frontEnd -> keys.addAll(frontEnd.keys()));
     return keys;
   }
@@ -121,6 +122,7 @@ public final class DiscoverySection implements ComponentType<DiscoveryConfig> {
   @Override
   public void check(Values values) {
     ServicesSection.read(values);
+    SqlServicesSection.check(values);
     FrontEnds.ALL.forEach(frontEnd -> frontEnd.check(values));
   }
 
@@ -137,6 +139,7 @@ public final class DiscoverySection implements ComponentType<DiscoveryConfig> {
             ServicesSection.toMap(values.get(NODE_META))),
         ServicesSection.read(values),
         values.get(SERVICE_PATHS),
+        SqlServicesSection.read(values),
         values.find(CHECK_CA_FILE).orElse(null),
         new DiscoveryConfig.Limits(
             values.get(MAX_SERVICES).intValue(),

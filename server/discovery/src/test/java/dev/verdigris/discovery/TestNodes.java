@@ -79,6 +79,7 @@ final class TestNodes implements AutoCloseable {
     final List<Path> schemaPaths = new ArrayList<>();
     String name;
     Map<String, String> meta = Map.of();
+    Map<String, String> sqlServices = Map.of();
     boolean isEnabled = true;
     @Nullable String address;
     @Nullable Path caFile;
@@ -107,6 +108,7 @@ final class TestNodes implements AutoCloseable {
           new DiscoveryConfig.Host(name, address, "dc1", meta),
           List.of(),
           List.copyOf(servicePaths),
+          sqlServices,
           caFile,
           new DiscoveryConfig.Limits(
               servicesMax, 100_000, removeAfter, Duration.ZERO, unsupervisedMax, restartMax),

@@ -22,8 +22,11 @@ public interface Catalog {
   /// The round-trip time to a node that has not been measured.
   long UNKNOWN_ROUND_TRIP = Long.MAX_VALUE;
 
-  /// The error for a topic that is not [complete][#isComplete].
+  /// The error for a topic that is not [complete][#isComplete] because of the memory limit.
   String INCOMPLETE = "this node's catalog does not fit in memory; raise " + MemoryPlan.SETTING;
+
+  /// The error for a topic that is not complete because of a query.
+  String NO_RESULT = "a query of discovery.sql_services has no result; see `verdigris health`";
 
   /// A registered listener.
   interface Watch extends AutoCloseable {
@@ -39,9 +42,13 @@ public interface Catalog {
   /// of every topic and notifies every watcher.
   boolean isReady();
 
-  /// Returns false if a topic may lack instances, because the catalog has reached its memory limit.
-  /// A front end must then return an error. Test this both before and after reading the data.
+  /// Returns false if a topic may lack instances, because the catalog has reached its memory limit
+  /// or a query has no result. A front end must then return an error. Test this both before and after
+  /// reading the data.
   boolean isComplete(Topic topic);
+
+  /// Returns the error for a topic that is not complete.
+  String incompleteReason();
 
   /// Returns a service, which has no instances if it is unknown.
   ServiceView service(String name);

@@ -6,6 +6,7 @@ import dev.verdigris.discovery.model.Check;
 import dev.verdigris.discovery.model.Node;
 import dev.verdigris.discovery.model.NodeLiveness;
 import dev.verdigris.discovery.model.Service;
+import dev.verdigris.discovery.model.SqlInstance;
 import dev.verdigris.discovery.model.Status;
 import dev.verdigris.healthprotocol.HealthEntry.Change;
 import dev.verdigris.healthprotocol.HealthEntry.CheckResult;
@@ -205,9 +206,10 @@ public final class CatalogEditor {
       return;
     }
     List<Check> before = entry.reportedChecks(serviceId);
-    boolean wasHidden = entry.isHidden(serviceId);
+    boolean wasObsolete = entry.isObsolete(serviceId);
     change.run();
-    if (!before.equals(entry.reportedChecks(serviceId)) || wasHidden != entry.isHidden(serviceId)) {
+    if (!before.equals(entry.reportedChecks(serviceId))
+        || wasObsolete != entry.isObsolete(serviceId)) {
       markOutdated(entry, serviceId);
     }
   }
@@ -223,18 +225,16 @@ public final class CatalogEditor {
       return;
     }
     store(node, id, service, checks);
-    long bytes = limit.memory.bytes();
-    if (!mayOmit || bytes <= before || limit.memory.availableBytes() > bytes / 9) {
+    if (!mayOmit || limit.memory.bytes() <= before || limit.hasRoom(true)) {
       return;
     }
     if (service == null) {
       store(node, id, null, List.of()); // checks without an instance are hidden anyway
       return;
     }
-    // The last tenth is reserved for changes to the services that are being served.
     ServiceView view = catalog.service(service.name());
     int bit = CatalogLimit.bit(service.name());
-    if (limit.memory.availableBytes() < 0 || view.isEmpty() || limit.incomplete.get(bit)) {
+    if (!limit.hasRoom(false) || view.isEmpty() || limit.incomplete.get(bit)) {
       limit.omitted.set(bit);
       hasOmitted = true;
       view.instances().forEach(each -> removeIfOmitted(each.node().name(), each.service().id()));
@@ -274,6 +274,28 @@ public final class CatalogEditor {
       markOutdated(entry, service.id());
     }
     entry.announced.onRow(service);
+    return this;
+  }
+
+  /// Adds or replaces the row of a query. The caller counts its memory.
+  public CatalogEditor putSqlInstance(String node, SqlInstance row) {
+    NodeEntry entry = entry(node);
+    String id = row.service().id();
+    if (!row.equals(entry.sqlInstances.get(id))) {
+      entry.setSqlInstance(id, row);
+      markOutdated(entry, id);
+    }
+    return this;
+  }
+
+  /// Removes the row of a query, unless it is that of another query.
+  public CatalogEditor removeSqlInstance(String node, String id, String query) {
+    NodeEntry entry = entries.get(node);
+    SqlInstance row = entry == null ? null : entry.sqlInstances.get(id);
+    if (entry != null && row != null && row.query().equals(query)) {
+      entry.setSqlInstance(id, null);
+      markOutdated(entry, id);
+    }
     return this;
   }
 
@@ -356,8 +378,27 @@ public final class CatalogEditor {
     return entry == null ? Set.of() : Collections.unmodifiableSet(entry.remotelyProbed);
   }
 
-  /// Returns the instances that are stored under a node name, by ID. The result is valid until they
-  /// change.
+  /// Returns the IDs of a node's instances, including the rows of queries. The result is valid until
+  /// they change.
+  public Set<String> instanceIdsOf(String node) {
+    NodeEntry entry = entries.get(node);
+    return entry == null ? Set.of() : entry.instanceIds();
+  }
+
+  /// Returns one of [#instanceIdsOf].
+  public @Nullable Service serviceOf(String node, String id) {
+    NodeEntry entry = entries.get(node);
+    return entry == null ? null : entry.service(id);
+  }
+
+  /// Returns whether an instance is the row of a query.
+  public boolean isFromSql(String node, String id) {
+    NodeEntry entry = entries.get(node);
+    return entry != null && entry.sqlInstance(id) != null;
+  }
+
+  /// Returns the instances that are stored under a node name, by ID, without the rows of queries. The
+  /// result is valid until they change.
   public Map<String, Service> servicesOf(String node) {
     NodeEntry entry = entries.get(node);
     return entry == null ? Map.of() : Collections.unmodifiableMap(entry.services);

@@ -41,6 +41,13 @@ final class CatalogLimit {
     return service.toLowerCase(Locale.ROOT).hashCode() & (BITS - 1);
   }
 
+  /// Returns whether the catalog is within its limit. The last tenth is reserved for changes to the
+  /// services that are being served.
+  boolean hasRoom(boolean isForNewService) {
+    long available = memory.availableBytes();
+    return isForNewService ? available > memory.bytes() / 9 : available >= 0;
+  }
+
   /// Shows the omissions to readers, and returns whether that has changed anything.
   ///
   /// @param isAfterFullLoad whether the services that have not been omitted again are complete

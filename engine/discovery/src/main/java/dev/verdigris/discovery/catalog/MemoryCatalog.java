@@ -5,6 +5,7 @@ import dev.verdigris.discovery.model.Instance;
 import dev.verdigris.discovery.model.Node;
 import dev.verdigris.discovery.model.NodeLiveness;
 import dev.verdigris.discovery.model.NodeView;
+import dev.verdigris.discovery.model.SqlInstance;
 import dev.verdigris.discovery.model.Status;
 import dev.verdigris.healthprotocol.OwnerStatus;
 import dev.verdigris.memory.MemoryAccount;
@@ -69,6 +70,7 @@ public final class MemoryCatalog implements Catalog {
   private volatile List<Catalog> regions = List.of();
   private volatile Coverage coverage = Coverage.COMPLETE;
   private volatile int instanceCount;
+  private volatile MissingRows missingRows = MissingRows.NONE;
   private @Nullable CatalogObserver observer; // guarded by `this`
   private boolean areDatacentersOutdated; // guarded by `this`
 
@@ -134,6 +136,35 @@ public final class MemoryCatalog implements Catalog {
       entry.checks.values().forEach(check -> ids.add(check.serviceId()));
     }
     return ids;
+  }
+
+  /// Returns the rows of queries that are stored for a node, even if they are hidden.
+  public synchronized List<SqlInstance> storedSqlInstances(String node) {
+    NodeEntry entry = entries.get(node);
+    return entry == null ? List.of() : List.copyOf(entry.sqlInstances.values());
+  }
+
+  /// Counts memory that the rows of queries have taken or, if negative, freed.
+  public void addBytes(long bytes) {
+    limit.memory.add(bytes);
+  }
+
+  /// See [CatalogLimit#hasRoom].
+  public boolean hasRoom(boolean isForNewService) {
+    return limit.hasRoom(isForNewService);
+  }
+
+  /// Returns whether all instances have fitted in memory, apart from the rows of queries.
+  public boolean hasAllRegistrations() {
+    return limit.incomplete.isEmpty();
+  }
+
+  /// Replaces the services whose lookups fail because of a query.
+  public synchronized void setMissingRows(MissingRows next) {
+    if (!next.equals(missingRows)) {
+      missingRows = next;
+      watchers.topics().forEach(watchers::notify);
+    }
   }
 
   /// Runs `load`, which must replace every instance. Omitted services that fit then become complete.
@@ -226,6 +257,13 @@ public final class MemoryCatalog implements Catalog {
     return instanceCount;
   }
 
+  /// Returns the number of rows of queries that are hidden because their node is unknown.
+  public synchronized int sqlInstancesWithoutNode() {
+    return entries.values().stream()
+        .mapToInt(entry -> entry.node == null ? entry.sqlInstances.size() : 0)
+        .sum();
+  }
+
   public int serviceCount() {
     return services.size();
   }
@@ -251,7 +289,7 @@ public final class MemoryCatalog implements Catalog {
         (entry, ids) -> {
           if (ids.remove(CatalogEditor.NODE_ITSELF)) {
             publishNode(entry, index, changed);
-            ids.addAll(entry.services.keySet());
+            ids.addAll(entry.instanceIds());
           }
           ids.forEach(id -> publishInstance(entry, id, index, deltas, changed));
           entry.index = index;
@@ -435,12 +473,21 @@ public final class MemoryCatalog implements Catalog {
   @Override
   public boolean isComplete(Topic topic) {
     BitSet incomplete = limit.incomplete;
-    return incomplete.isEmpty()
+    MissingRows missing = missingRows;
+    return (incomplete.isEmpty() && missing.isEmpty())
         || switch (topic) {
-          case Topic.OfService(String name) -> !incomplete.get(CatalogLimit.bit(name));
+          case Topic.OfService(String name) ->
+              !incomplete.get(CatalogLimit.bit(name))
+                  && !missing.services().get(CatalogLimit.bit(name))
+                  && !(missing.lacksResult() && service(name).isEmpty());
           case Topic.OfNode(String name) -> name.equalsIgnoreCase(localNode.name());
           case Topic.Listing listing -> listing == Topic.Listing.NODES;
         };
+  }
+
+  @Override
+  public String incompleteReason() {
+    return missingRows.lacksResult() ? NO_RESULT : INCOMPLETE;
   }
 
   @Override

@@ -7,6 +7,7 @@ import dev.verdigris.discovery.model.Node;
 import dev.verdigris.discovery.model.NodeLiveness;
 import dev.verdigris.discovery.model.NodeView;
 import dev.verdigris.discovery.model.Service;
+import dev.verdigris.discovery.model.SqlInstance;
 import dev.verdigris.discovery.model.Status;
 import dev.verdigris.healthprotocol.OwnerStatus;
 import java.net.InetAddress;
@@ -35,6 +36,10 @@ final class NodeEntry {
   final String name;
 
   Map<String, Service> services = Collections.emptyMap();
+
+  /// The rows of queries, by ID. Each yields to a visible entry of [#services] with the same ID.
+  Map<String, SqlInstance> sqlInstances = Collections.emptyMap();
+
   Map<String, Check> checks = Collections.emptyMap();
   final AnnouncedChanges announced = new AnnouncedChanges();
   Set<String> remotelyProbed = Collections.emptySet();
@@ -61,7 +66,27 @@ final class NodeEntry {
   }
 
   boolean isEmpty() {
-    return node == null && services.isEmpty() && checks.isEmpty();
+    return node == null && services.isEmpty() && sqlInstances.isEmpty() && checks.isEmpty();
+  }
+
+  /// Returns the row of a query that defines an instance, unless a registration replaces it.
+  @Nullable SqlInstance sqlInstance(String id) {
+    SqlInstance row = sqlInstances.get(id);
+    return row == null || (services.containsKey(id) && !isObsolete(id)) ? null : row;
+  }
+
+  /// Returns an instance of either source.
+  @Nullable Service service(String id) {
+    SqlInstance row = sqlInstance(id);
+    return row == null ? services.get(id) : row.service();
+  }
+
+  /// Returns the IDs of the instances of both sources, as a view.
+  Set<String> instanceIds() {
+    if (sqlInstances.isEmpty() || services.isEmpty()) {
+      return Collections.unmodifiableSet((services.isEmpty() ? sqlInstances : services).keySet());
+    }
+    return new UnionSet<>(services.keySet(), sqlInstances.keySet());
   }
 
   List<Check> checksOf(String serviceId) {
@@ -70,12 +95,21 @@ final class NodeEntry {
 
   /// Returns the checks of an instance as its owner last reported them, in rows or announcements.
   List<Check> reportedChecks(String serviceId) {
+    SqlInstance row = sqlInstance(serviceId);
+    if (row != null) {
+      return row.status() == Status.PASSING ? List.of() : List.of(Check.ofRow(row));
+    }
     List<Check> rows = checksOf(serviceId);
     return mirrored.contains(serviceId) ? rows : announced.applyTo(rows, serviceId);
   }
 
-  /// Returns whether an announcement says that the row of an instance is obsolete.
+  /// Returns whether an instance is obsolete, and no query defines another with its ID.
   boolean isHidden(String serviceId) {
+    return isObsolete(serviceId) && !sqlInstances.containsKey(serviceId);
+  }
+
+  /// Returns whether an announcement says that the row of a registration is obsolete.
+  boolean isObsolete(String serviceId) {
     Service row = services.get(serviceId);
     return row != null && !mirrored.contains(serviceId) && announced.hides(row);
   }
@@ -88,12 +122,24 @@ final class NodeEntry {
   @Nullable Service putService(Service service) {
     Service replaced = services.get(service.id());
     services = with(services, service.id(), service);
-    remotelyProbed.remove(service.id());
-    if ("true".equals(service.meta().get(Service.PROBE_REMOTELY_KEY))) {
-      remotelyProbed = SmallCollections.writable(remotelyProbed, HashSet::new);
-      remotelyProbed.add(service.id());
-    }
+    updateRemotelyProbed(service.id());
     return replaced;
+  }
+
+  /// @param row null to remove it
+  void setSqlInstance(String id, @Nullable SqlInstance row) {
+    sqlInstances =
+        row == null ? SmallCollections.without(sqlInstances, id) : with(sqlInstances, id, row);
+    updateRemotelyProbed(id);
+  }
+
+  private void updateRemotelyProbed(String id) {
+    Service service = services.containsKey(id) ? services.get(id) : service(id);
+    remotelyProbed.remove(id);
+    if (service != null && "true".equals(service.meta().get(Service.PROBE_REMOTELY_KEY))) {
+      remotelyProbed = SmallCollections.writable(remotelyProbed, HashSet::new);
+      remotelyProbed.add(id);
+    }
   }
 
   /// @return the removed service
@@ -101,7 +147,7 @@ final class NodeEntry {
     Service removed = services.get(id);
     services = SmallCollections.without(services, id);
     mirrored.remove(id);
-    remotelyProbed.remove(id);
+    updateRemotelyProbed(id);
     return removed;
   }
 
@@ -218,7 +264,7 @@ final class NodeEntry {
   /// @param isLastResort whether its service has no other instance that could receive traffic
   @Nullable Instance buildInstance(
       String id, @Nullable Instance previous, boolean isLastResort, long newIndex) {
-    Service service = services.get(id);
+    Service service = service(id);
     NodeView host = view;
     if (service == null || host == null || isHidden(id)) {
       return null;
@@ -251,6 +297,7 @@ final class NodeEntry {
       scope =
           verdict == OwnerStatus.Verdict.UNREACHABLE_FROM_HERE ? Instance.Scope.THIS_HOST : scope;
     }
+    SqlInstance row = sqlInstance(id);
     return new Instance(
         host,
         service,
@@ -258,6 +305,7 @@ final class NodeEntry {
         own,
         worst(host.status(), own),
         scope,
+        row == null ? null : row.query(),
         previous == null ? newIndex : previous.createIndex(),
         newIndex);
   }

@@ -81,9 +81,15 @@ final class Fields {
   }
 
   String name(String key, int charsMax) throws InvalidDefinitionException {
-    String name = text(key, charsMax);
+    Object value = take(key);
+    return value == null ? "" : name(pathOf(key), value, charsMax);
+  }
+
+  static String name(String path, @Nullable Object value, int charsMax)
+      throws InvalidDefinitionException {
+    String name = text(path, value, charsMax);
     if (name.chars().anyMatch(Character::isISOControl)) {
-      throw invalid(key, "free of control characters", name);
+      throw mismatch(path, "free of control characters", name);
     }
     return name;
   }

@@ -6,10 +6,14 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /// Reads the definition of a service instance.
 final class ServiceParser {
-  private static final int WEIGHT_MAX = 65_535;
+  static final int WEIGHT_MAX = 65_535;
+
+  private static final Pattern BRACKETED_IPV6 =
+      Pattern.compile("^\\[([\\p{XDigit}.]*:[\\p{XDigit}:.]*)]$");
 
   private static final String NO_MESH = "there is no service mesh";
 
@@ -66,7 +70,7 @@ final class ServiceParser {
             id.isEmpty() ? name : id,
             name,
             json.texts("Tags", DefinitionLimits.TAGS_MAX, DefinitionLimits.TAG_CHARS_MAX),
-            address(json),
+            address(json.pathOf("Address"), json.name("Address")),
             0,
             meta(json, "Meta"),
             weights(json.object("Weights")),
@@ -88,17 +92,15 @@ final class ServiceParser {
   }
 
   /// An address need not be a host: programs also store URLs and socket paths in it.
-  private static String address(Fields json) throws InvalidDefinitionException {
-    String written = json.name("Address");
-    String address = written.replaceFirst("^\\[([\\p{XDigit}.]*:[\\p{XDigit}:.]*)]$", "$1");
+  static String address(String path, String written) throws InvalidDefinitionException {
+    String address = BRACKETED_IPV6.matcher(written).replaceFirst("$1");
     if (address.equals("0.0.0.0") || address.equals("::")) {
-      throw json.invalid("Address", "an address that clients can connect to", written);
+      throw Fields.mismatch(path, "an address that clients can connect to", written);
     }
     return address;
   }
 
-  private static Map<String, String> meta(Fields json, String key)
-      throws InvalidDefinitionException {
+  static Map<String, String> meta(Fields json, String key) throws InvalidDefinitionException {
     var meta = new HashMap<String, String>();
     for (var each : json.map(key, DefinitionLimits.META_ENTRIES_MAX).entrySet()) {
       if (!Names.isMetaKey(each.getKey())) {

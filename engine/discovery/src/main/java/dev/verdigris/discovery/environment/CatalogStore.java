@@ -32,6 +32,13 @@ public interface CatalogStore {
   /// @param importedNodes the nodes whose rows in the tables of Consul sync were touched
   record Batch(Set<CatalogKey> keys, Set<String> importedNodes) {}
 
+  /// A live query that reports to a [ResultListener].
+  interface Follower extends AutoCloseable {
+    /// Does not wait, so the listener may still get a call.
+    @Override
+    void close();
+  }
+
   /// Opens a read connection, which the caller closes.
   Connection openReader();
 
@@ -54,4 +61,7 @@ public interface CatalogStore {
   /// @param wake called on any thread when [Changes#take] has more to return
   /// @throws IOException if the node cannot follow the tables now
   Changes subscribe(boolean includesImported, Runnable wake) throws IOException;
+
+  /// Starts to follow a query, and returns at once. A query that fails is run again until it is closed.
+  Follower follow(String sql, ResultListener listener);
 }

@@ -93,7 +93,10 @@ final class OwnerDirectory implements InstanceDirectory {
       return null;
     }
     boolean isByPort = "port".equals(service.meta().get(Service.KEEP_UNSUPERVISED_KEY));
-    List<Check> checks = isByPort ? List.of() : editor.get().checksOf(nameOf(owner), instance);
+    List<Check> checks =
+        isByPort || editor.get().isFromSql(nameOf(owner), instance)
+            ? List.of()
+            : editor.get().checksOf(nameOf(owner), instance);
     var key = new InstanceKey(owner, instance);
     CachedTests cached = cachedTests.get(key);
     if (cached == null
@@ -110,7 +113,7 @@ final class OwnerDirectory implements InstanceDirectory {
   }
 
   private @Nullable Service serviceOf(ActorId owner, String instance) {
-    return editor.get().servicesOf(nameOf(owner)).get(instance);
+    return editor.get().serviceOf(nameOf(owner), instance);
   }
 
   private @Nullable String addressOf(ActorId owner, Service service) {
@@ -125,7 +128,7 @@ final class OwnerDirectory implements InstanceDirectory {
 
   @Override
   public Set<String> instancesOf(ActorId owner) {
-    return isOwner(owner) ? editor.get().servicesOf(nameOf(owner)).keySet() : Set.of();
+    return isOwner(owner) ? editor.get().instanceIdsOf(nameOf(owner)) : Set.of();
   }
 
   @Override
@@ -158,7 +161,7 @@ final class OwnerDirectory implements InstanceDirectory {
 
   @Override
   public boolean isTargetOf(HealthEntry.DeregistrationRequest request) {
-    Service service = serviceOf(request.owner(), request.instance());
+    Service service = editor.get().servicesOf(nameOf(request.owner())).get(request.instance());
     return service != null && CatalogRows.fingerprint(service) == request.seenHash();
   }
 

@@ -274,7 +274,7 @@ public final class HistoryRecorder implements AutoCloseable {
     if (after.isFailover()) {
       return reason;
     } else if (before == null) {
-      return "it was registered; " + reason;
+      return (after.instance().isFromSql() ? "its row appeared; " : "it was registered; ") + reason;
     } else if (after.hasMovedFrom(before)) {
       return "its address changed; " + reason;
     } else if (before.instance().isInMaintenance() && !after.instance().isInMaintenance()) {
@@ -301,10 +301,12 @@ public final class HistoryRecorder implements AutoCloseable {
     if (before.isFailover()) {
       return "the service no longer fails over to it";
     } else if (!catalog.isComplete(new Topic.OfService(instance.service().name()))) {
-      return Catalog.INCOMPLETE;
+      return catalog.incompleteReason();
+    } else if (catalog.node(instance.node().name()) == null) {
+      return "its node was removed";
     }
-    return catalog.node(instance.node().name()) == null
-        ? "its node was removed"
+    return instance.isFromSql()
+        ? "the query " + instance.query() + " no longer returns its row"
         : "it was deregistered or replaced";
   }
 

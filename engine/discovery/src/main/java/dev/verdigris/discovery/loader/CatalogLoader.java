@@ -2,7 +2,6 @@ package dev.verdigris.discovery.loader;
 
 import dev.verdigris.discovery.catalog.Catalog;
 import dev.verdigris.discovery.catalog.MemoryCatalog;
-import dev.verdigris.discovery.catalog.Topic;
 import dev.verdigris.discovery.environment.CatalogStore;
 import dev.verdigris.discovery.environment.Environment;
 import dev.verdigris.discovery.environment.Problem;
@@ -86,6 +85,7 @@ public final class CatalogLoader implements AutoCloseable {
   private final Map<String, ActorId> owners = new HashMap<>();
   private final KeptNodes kept;
   private final LateDeregistrations late;
+  private final SqlServices sqlServices;
   private final AtomicBoolean hasMembershipChanged = new AtomicBoolean(true);
 
   private final Listener listener;
@@ -120,6 +120,7 @@ public final class CatalogLoader implements AutoCloseable {
     worker = node.newQueue("discovery-catalog");
     wakeForRows = worker.coalescing(() -> guarded(this::applyTableChanges));
     wakeForMembers = worker.coalescing(() -> guarded(this::poll));
+    sqlServices = new SqlServices(node, catalog, health, wakeForMembers);
   }
 
   /// @param isRestoring whether the node takes its registrations from the rows, which it should not do
@@ -166,7 +167,12 @@ public final class CatalogLoader implements AutoCloseable {
 
   /// Returns why the catalog cannot follow the tables, or null if it can.
   public @Nullable Problem failure() {
-    return failure == null ? overflow : failure;
+    Problem own = failure == null ? overflow : failure;
+    return own == null ? sqlServices.overflow() : own;
+  }
+
+  public SqlServices sqlServices() {
+    return sqlServices;
   }
 
   /// The result completes when the catalog shows the committed state of these rows.
@@ -229,7 +235,7 @@ public final class CatalogLoader implements AutoCloseable {
       reloadAtNanos = now + RELOAD_DELAY.toNanos() + 20 * (node.now().nanos() - now);
     }
     loadDeferred();
-    if (catalog.isComplete(Topic.Listing.ALL)) {
+    if (catalog.hasAllRegistrations()) {
       overflow = null;
     } else if (overflow == null) {
       overflow = new Problem(node.unixMillis(), Catalog.INCOMPLETE);
@@ -255,7 +261,7 @@ public final class CatalogLoader implements AutoCloseable {
   private void startServingIfInformed() {
     long waitedNanos = node.now().nanos() - firstLoadNanos;
     boolean mayHearOfMembers = waitedNanos <= MEMBERS_WAIT_MAX.toNanos() && node.isCaughtUp();
-    if (isAnnounced || (mayHearOfMembers && !knowsAllOwners())) {
+    if (isAnnounced || sqlServices.isLoading() || (mayHearOfMembers && !knowsAllOwners())) {
       return;
     }
     if (waitedNanos <= EVIDENCE_WAIT_MAX.toNanos()
@@ -324,6 +330,7 @@ public final class CatalogLoader implements AutoCloseable {
     failure = null;
     if (firstLoadNanos == 0) {
       firstLoadNanos = node.now().nanos() | 1;
+      sqlServices.start();
     } else if (isAnnounced) {
       listener.loaded();
     }
@@ -384,6 +391,7 @@ public final class CatalogLoader implements AutoCloseable {
 
   @Override
   public void close() {
+    sqlServices.close();
     worker.close(
         () -> {
           unsubscribe();

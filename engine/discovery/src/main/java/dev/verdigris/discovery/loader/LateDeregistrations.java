@@ -39,6 +39,7 @@ final class LateDeregistrations {
     Instance listed = catalog.instance(host, id);
     Long requestedAt = rows.deregistration(host, id);
     if (listed == null
+        || listed.isFromSql()
         || listed.host().liveness() != NodeLiveness.ALIVE
         || requestedAt == null
         || Math.abs(node.hybridMillis() - requestedAt) <= PROMPT_AGE_MAX.toMillis()) {

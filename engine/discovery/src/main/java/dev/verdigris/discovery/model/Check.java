@@ -33,6 +33,9 @@ public record Check(
   /// Followed by the ID of an instance that peers cannot reach. Each node derives this check too.
   public static final String REACHABILITY_PREFIX = "_reachability:";
 
+  /// Followed by the ID of an instance whose row in a query states another status than passing.
+  public static final String ROW_STATUS_PREFIX = "_row_status:";
+
   private static final int SUMMARY_CHARS_MAX = 256;
 
   /// Creates a check that peers cannot run.
@@ -90,6 +93,13 @@ public record Check(
         serviceId,
         "Neither its agent nor a peer confirms that the instance works; see verdigris service"
             + " explain");
+  }
+
+  /// Returns the check that shows the status of a row, for the clients that look only at checks.
+  public static Check ofRow(SqlInstance row) {
+    String id = row.service().id();
+    String output = "Its row in the query " + row.query() + " has this status";
+    return new Check(ROW_STATUS_PREFIX + id, "Row Status", id, "sql", row.status(), output, "", 0);
   }
 
   /// Returns a check without output or notes.

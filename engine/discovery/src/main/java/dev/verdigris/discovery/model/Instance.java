@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 /// @param checks the instance's own checks, by ID, and then the one that [#isUnreachable] looks for
 /// @param status the effective status: the worst of its own checks and those of its node
 /// @param scope for which hosts that status holds
+/// @param query the name of the query in `discovery.sql_services` that defines the instance; null if it
+///     is registered, external or imported
 public record Instance(
     NodeView host,
     Service service,
@@ -21,6 +23,7 @@ public record Instance(
     List<Check> checks,
     Status status,
     Scope scope,
+    @Nullable String query,
     long createIndex,
     long modifyIndex) {
   /// For which hosts the status of an instance holds.
@@ -34,6 +37,11 @@ public record Instance(
 
   public Node node() {
     return host.node();
+  }
+
+  /// Returns whether the instance is a row of a query.
+  public boolean isFromSql() {
+    return query != null;
   }
 
   /// Returns the address of the instance or, if it has none, that of its node.
@@ -109,12 +117,13 @@ public record Instance(
             host.modifyIndex());
     List<Check> own = checks.stream().filter(counts).toList();
     Status worst = own.stream().map(Check::status).reduce(nodeStatus, Status::worst);
-    return new Instance(reduced, service, ip, own, worst, scope, createIndex, modifyIndex);
+    return new Instance(reduced, service, ip, own, worst, scope, query, createIndex, modifyIndex);
   }
 
   private Instance with(List<Check> own) {
     Status worst = own.stream().map(Check::status).reduce(host.status(), Status::worst);
-    return new Instance(host, service, ip, own, worst, Scope.ALL_HOSTS, createIndex, modifyIndex);
+    return new Instance(
+        host, service, ip, own, worst, Scope.ALL_HOSTS, query, createIndex, modifyIndex);
   }
 
   /// Returns whether the instance or its node is in maintenance.

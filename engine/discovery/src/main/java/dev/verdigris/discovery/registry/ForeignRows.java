@@ -8,6 +8,7 @@ import dev.verdigris.discovery.healthtracker.HealthTracker;
 import dev.verdigris.discovery.loader.CatalogLoader;
 import dev.verdigris.discovery.loader.MembershipView;
 import dev.verdigris.discovery.model.Check;
+import dev.verdigris.discovery.model.Instance;
 import dev.verdigris.discovery.model.Node;
 import dev.verdigris.discovery.model.NodeLiveness;
 import dev.verdigris.discovery.model.NodeView;
@@ -96,11 +97,7 @@ public final class ForeignRows {
 
   private CompletableFuture<Void> deregister(String host, String id, Target target) {
     if (target.node == null || target.service == null) {
-      return CompletableFuture.failedFuture(
-          catalog.instance(host, id) != null
-              ? imported("service " + id)
-              : new RegistryException(
-                  Reason.NOT_FOUND, "node " + host + " has no service with the ID " + id));
+      return CompletableFuture.failedFuture(withoutRow(host, id));
     }
     ActorId owner = target.node.owner();
     if (owner == null) {
@@ -117,6 +114,22 @@ public final class ForeignRows {
         : requestDeregistration(host, owner, target.service.service(), target.ownerMillis);
   }
 
+  private RegistryException withoutRow(String host, String id) {
+    Instance listed = catalog.instance(host, id);
+    if (listed == null) {
+      return new RegistryException(
+          Reason.NOT_FOUND, "node " + host + " has no service with the ID " + id);
+    }
+    return listed.isFromSql() ? definedByQuery(listed) : imported("service " + id);
+  }
+
+  static RegistryException definedByQuery(Instance instance) {
+    return new RegistryException(
+        Reason.INVALID,
+        "service %s is a row of the query %s in discovery.sql_services; change that row with SQL"
+            .formatted(instance.service().id(), instance.query()));
+  }
+
   /// Sends the request as an announcement and as a row. It has succeeded when either has made the
   /// instance disappear here, because the owner or the database has then stored it.
   private CompletableFuture<Void> requestDeregistration(
@@ -130,7 +143,8 @@ public final class ForeignRows {
         catalog.watch(
             new Topic.OfNode(host),
             () -> {
-              if (catalog.instance(host, id) == null) {
+              Instance listed = catalog.instance(host, id);
+              if (listed == null || listed.isFromSql()) {
                 done.complete(null);
               }
             });

@@ -10,6 +10,8 @@ import dev.verdigris.discovery.environment.TaskQueue.Timer;
 import dev.verdigris.discovery.healthtracker.HealthTracker;
 import dev.verdigris.discovery.loader.CatalogLoader;
 import dev.verdigris.discovery.loader.MembershipView;
+import dev.verdigris.discovery.loader.SqlServices;
+import dev.verdigris.discovery.model.Instance;
 import dev.verdigris.discovery.model.Status;
 import dev.verdigris.discovery.registry.RegistryException.Reason;
 import dev.verdigris.discovery.tables.CatalogKey;
@@ -223,6 +225,11 @@ public final class LocalRegistry implements AutoCloseable {
     return Stream.concat(Stream.ofNullable(loader.failure()), Stream.ofNullable(failure)).toList();
   }
 
+  /// Configure the result before [#startPublishing], so that the catalog is not ready without them.
+  public SqlServices sqlServices() {
+    return loader.sqlServices();
+  }
+
   public ForeignRows foreignRows() {
     return foreignRows;
   }
@@ -250,7 +257,7 @@ public final class LocalRegistry implements AutoCloseable {
   /// @param host a node name as the catalog spells it
   public CompletableFuture<?> deregister(String host, String serviceId) {
     return host.equals(catalog.localNode().name())
-        ? submit(registrations -> registrations.deregister(serviceId), true)
+        ? changeInstance(serviceId, registrations -> registrations.deregister(serviceId))
         : foreignRows.deregister(host, serviceId);
   }
 
@@ -260,7 +267,22 @@ public final class LocalRegistry implements AutoCloseable {
 
   /// @param serviceId empty for the node
   public CompletableFuture<?> setMaintenance(String serviceId, boolean enable, String reason) {
-    return submit(registrations -> registrations.setMaintenance(serviceId, enable, reason), true);
+    return changeInstance(
+        serviceId, registrations -> registrations.setMaintenance(serviceId, enable, reason));
+  }
+
+  private CompletableFuture<Void> changeInstance(String serviceId, Request request) {
+    return submit(
+        registrations -> {
+          Instance listed = catalog.instance(catalog.localNode().name(), serviceId);
+          if (listed != null
+              && listed.isFromSql()
+              && registrations.serviceOfInstance(serviceId) == null) {
+            throw ForeignRows.definedByQuery(listed);
+          }
+          request.apply(registrations);
+        },
+        true);
   }
 
   public CompletableFuture<Void> updateTtl(String checkId, Status status, String output) {

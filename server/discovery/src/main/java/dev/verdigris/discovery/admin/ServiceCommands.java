@@ -146,7 +146,7 @@ public final class ServiceCommands implements AdminHandler<ServiceRequest> {
           Reason.UNAVAILABLE, "this node has not caught up with the cluster yet; try again");
     }
     if (!catalog.isComplete(service.isEmpty() ? Topic.Listing.ALL : new Topic.OfService(service))) {
-      throw new RegistryException(Reason.UNAVAILABLE, Catalog.INCOMPLETE);
+      throw new RegistryException(Reason.UNAVAILABLE, catalog.incompleteReason());
     }
   }
 

@@ -83,7 +83,8 @@ final class ServiceAnswers {
     boolean wasComplete = catalog.isComplete(topic);
     Answer answer = lookup.read(catalog, name, () -> select.apply(isServed ? type : Type.ANY));
     if (!wasComplete || !catalog.isComplete(topic)) {
-      return new Answer.Failure(Rcode.SERVFAIL, ExtendedErrorCodeOption.OTHER, Catalog.INCOMPLETE);
+      return new Answer.Failure(
+          Rcode.SERVFAIL, ExtendedErrorCodeOption.OTHER, catalog.incompleteReason());
     }
     return Answer.of(
         isServed || answer instanceof Answer.NoSuchName ? answer : Answer.NO_DATA, lookup);

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param isEnabled whether the configuration has the section
 /// @param services the instances in `[[discovery.services]]`
+/// @param sqlServices the queries in `[[discovery.sql_services]]`, by name
 /// @param checkCaFile the CAs that checks trust; null for those of the JVM
 /// @param frontEnds the record of each front end, by its class
 public record DiscoveryConfig(
@@ -19,6 +20,7 @@ public record DiscoveryConfig(
     Host host,
     List<ServiceDefinition> services,
     List<Path> servicePaths,
+    Map<String, String> sqlServices,
     @Nullable Path checkCaFile,
     Limits limits,
     Map<Class<?>, Object> frontEnds) {

@@ -274,7 +274,7 @@ final class RegionsComponent implements Component<RegionsConfig> {
   /// @param touched the services whose rows were written since the last call
   private void export(Set<String> touched, boolean haveGatewaysChanged) {
     if (!catalog.isReady() || !catalog.isComplete(Topic.Listing.ALL)) {
-      suspendExport(catalog.isReady() ? "its catalog does not fit in memory" : "it is not ready");
+      suspendExport(catalog.isReady() ? catalog.incompleteReason() : "it is not ready");
       return;
     }
     boolean isFirst = exporter == null;

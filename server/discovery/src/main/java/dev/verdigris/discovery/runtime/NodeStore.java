@@ -1,6 +1,7 @@
 package dev.verdigris.discovery.runtime;
 
 import dev.verdigris.discovery.environment.CatalogStore;
+import dev.verdigris.discovery.environment.ResultListener;
 import dev.verdigris.discovery.tables.CatalogKey;
 import dev.verdigris.discovery.tables.CatalogRows;
 import dev.verdigris.discovery.tables.CatalogTables;
@@ -40,6 +41,11 @@ record NodeStore(NodeContext node, Path registrationFile) implements CatalogStor
   @Override
   public Connection openReader() {
     return node.store().openReader();
+  }
+
+  @Override
+  public Follower follow(String sql, ResultListener listener) {
+    return QueryFollower.start(node.liveQueries(), sql, listener);
   }
 
   @Override

@@ -8,6 +8,7 @@ import dev.verdigris.discovery.definition.Definitions;
 import dev.verdigris.discovery.definition.ServiceDefinition;
 import dev.verdigris.discovery.healthtracker.HealthTracker;
 import dev.verdigris.discovery.loader.MembershipView;
+import dev.verdigris.discovery.loader.SqlServices;
 import dev.verdigris.discovery.model.Check;
 import dev.verdigris.discovery.model.Node;
 import dev.verdigris.discovery.model.NodeView;
@@ -116,6 +117,10 @@ public final class RegistryService implements Registry, AutoCloseable {
 
   public HealthTracker health() {
     return registry.health();
+  }
+
+  public SqlServices sqlServices() {
+    return registry.sqlServices();
   }
 
   public MembershipView membership() {

@@ -234,7 +234,10 @@ record AgentEndpoints(Catalog catalog, CatalogReader reader, Endpoints.Agent age
   }
 
   private static boolean isOwnCheck(CheckEntry entry) {
-    return !entry.check().id().equals(Check.LIVENESS_ID) && !entry.check().isMirrored();
+    Instance instance = entry.instance();
+    return !entry.check().id().equals(Check.LIVENESS_ID)
+        && !entry.check().isMirrored()
+        && (instance == null || !instance.isFromSql());
   }
 
   /// This endpoint blocks on a hash of its content, not on an index.
@@ -337,7 +340,7 @@ record AgentEndpoints(Catalog catalog, CatalogReader reader, Endpoints.Agent age
   /// The catalog also has mirrored instances under this node's name. A client that found its own among
   /// them would not register it.
   private boolean isRegistered(Instance instance) {
-    return agent.isRegistered(instance.service().id());
+    return !instance.isFromSql() && agent.isRegistered(instance.service().id());
   }
 
   private Stream<CheckEntry> localChecks() {

@@ -285,9 +285,9 @@ final class CatalogReader {
     return consistency.isConsistent() ? new Reply.Delayed(sync::request, reply) : reply;
   }
 
-  private static <T> T ifComplete(T result, BooleanSupplier isComplete) {
+  private <T> T ifComplete(T result, BooleanSupplier isComplete) {
     if (!isComplete.getAsBoolean()) {
-      throw new ApiException(503, Catalog.INCOMPLETE);
+      throw new ApiException(503, catalog.incompleteReason());
     }
     return result;
   }

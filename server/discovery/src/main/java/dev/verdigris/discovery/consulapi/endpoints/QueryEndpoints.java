@@ -193,7 +193,7 @@ record QueryEndpoints(Catalog catalog, CatalogReader reader, QueryStore store) {
               new ArrayList<>(
                   query.execute(catalog, lookup, each -> Visibility.ofInstance(request, each)));
           if (!catalog.isComplete(new Topic.OfService(selection.service()))) {
-            throw new ApiException(503, Catalog.INCOMPLETE);
+            throw new ApiException(503, catalog.incompleteReason());
           }
           Collections.shuffle(nodes);
           sort(nodes, near.isEmpty() ? selection.near() : near);

@@ -48,6 +48,10 @@ final class RegistrationGuard {
     if (replaced != null) {
       writeService(caller, replaced);
     }
+    Instance listed = catalog.instance(catalog.localNode().name(), definition.service().id());
+    if (listed != null && listed.isFromSql()) { // The registration would take its place.
+      writeService(caller, listed.service().name());
+    }
     for (CheckDefinition check : definition.checks()) {
       replaceCheck(caller, check);
     }
@@ -162,7 +166,7 @@ final class RegistrationGuard {
     if (caller.hasPolicy() && !catalog.isReady()) {
       throw new ApiException(503, "this node has not caught up with the cluster yet; retry later");
     } else if (caller.hasPolicy() && !catalog.isComplete(new Topic.OfNode(name))) {
-      throw new ApiException(503, Catalog.INCOMPLETE);
+      throw new ApiException(503, catalog.incompleteReason());
     }
     return catalog.node(name);
   }

@@ -40,6 +40,7 @@ class HealthEntryWriterTest {
               some(this::check),
               status(),
               Instance.Scope.ALL_HOSTS,
+              null,
               i,
               2L * i);
       var expected = new JsonBytes().raw('[');
