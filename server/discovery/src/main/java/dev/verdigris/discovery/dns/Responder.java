@@ -2,7 +2,7 @@ package dev.verdigris.discovery.dns;
 
 import dev.verdigris.component.Component;
 import dev.verdigris.discovery.catalog.Catalog;
-import dev.verdigris.discovery.frontend.LatencyTiers;
+import dev.verdigris.discovery.catalog.LatencyTiers;
 import dev.verdigris.discovery.queries.QueryIndex;
 import java.io.IOException;
 import java.lang.System.Logger.Level;

@@ -1,6 +1,6 @@
 package dev.verdigris.discovery.xds;
 
-import dev.verdigris.discovery.frontend.LatencyTiers;
+import dev.verdigris.discovery.catalog.LatencyTiers;
 import dev.verdigris.discovery.model.Instance;
 import java.net.InetAddress;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package dev.verdigris.discovery.xds;
 
 import dev.verdigris.discovery.catalog.Catalog;
-import dev.verdigris.discovery.frontend.LatencyTiers;
+import dev.verdigris.discovery.catalog.LatencyTiers;
 import java.util.HashMap;
 import java.util.Map;
 

@@ -1,6 +1,5 @@
-package dev.verdigris.discovery.frontend;
+package dev.verdigris.discovery.catalog;
 
-import dev.verdigris.discovery.catalog.Catalog;
 import dev.verdigris.discovery.model.NodeLiveness;
 import dev.verdigris.discovery.model.NodeView;
 import java.util.stream.LongStream;
