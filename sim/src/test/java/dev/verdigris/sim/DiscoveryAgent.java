@@ -12,6 +12,7 @@ import dev.verdigris.discovery.model.Service;
 import dev.verdigris.discovery.model.Status;
 import dev.verdigris.discovery.registry.LocalRegistry;
 import dev.verdigris.discovery.registry.RegistrySettings;
+import dev.verdigris.discovery.tables.CatalogRows;
 import dev.verdigris.healthprotocol.HealthLimits;
 import dev.verdigris.healthprotocol.HealthPacket;
 import dev.verdigris.model.ActorId;
@@ -20,6 +21,7 @@ import dev.verdigris.protocol.Event;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.sim.schedule.Schedule;
 import dev.verdigris.sqlite.Connection;
+import dev.verdigris.store.LocalTable;
 import dev.verdigris.store.StoreException;
 import dev.verdigris.swim.MemberView;
 import dev.verdigris.time.Moment;
@@ -33,6 +35,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -42,7 +45,7 @@ final class DiscoveryAgent implements Environment, CatalogStore {
   static final Duration KEEP_UNSUPERVISED = Duration.ofMinutes(10);
   static final Duration RESTART_GRACE = Duration.ofSeconds(30);
 
-  /// The application's own table, whose rows become instances if [DiscoveryCluster#hasSqlServices].
+  /// The application's own table, whose rows become instances if [DiscoveryHost#hasSqlServices].
   static final String MACHINES = "machines";
 
   static final String MACHINES_SCHEMA =
@@ -82,7 +85,8 @@ final class DiscoveryAgent implements Environment, CatalogStore {
     <T> CompletableFuture<T> write(
         SimProcess process, CompletableFuture<T> result, Transaction<T> work);
 
-    CompletableFuture<Boolean> replaceDownNodes(SimProcess process, Map<String, Long> sinceMillis);
+    CompletableFuture<Boolean> replaceLocalRows(
+        SimProcess process, LocalTable table, List<List<@Nullable Object>> rows);
 
     Changes subscribe(Runnable wake);
 
@@ -144,7 +148,7 @@ final class DiscoveryAgent implements Environment, CatalogStore {
     if (!applied.isDone() || applied.isCompletedExceptionally()) {
       throw new AssertionError("the definition files were not applied: " + applied);
     }
-    if (cluster.hasSqlServices) {
+    if (host.hasSqlServices) {
       registry.sqlServices().configure(Map.of(MACHINES, MACHINES_QUERY));
     }
     registry.startPublishing(() -> {});
@@ -365,6 +369,11 @@ final class DiscoveryAgent implements Environment, CatalogStore {
   }
 
   @Override
+  public <T> T read(Function<CatalogRows, T> query) {
+    return query.apply(new CatalogRows(database.connection()::cached));
+  }
+
+  @Override
   public Connection openRegistrations() {
     return registrations;
   }
@@ -396,8 +405,9 @@ final class DiscoveryAgent implements Environment, CatalogStore {
   }
 
   @Override
-  public CompletableFuture<Boolean> replaceDownNodes(Map<String, Long> sinceMillis) {
-    return database.replaceDownNodes(process, sinceMillis);
+  public CompletableFuture<Boolean> replaceLocalRows(
+      LocalTable table, List<List<@Nullable Object>> rows) {
+    return database.replaceLocalRows(process, table, rows);
   }
 
   @Override

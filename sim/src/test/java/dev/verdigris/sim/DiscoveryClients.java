@@ -2,11 +2,12 @@ package dev.verdigris.sim;
 
 import dev.verdigris.discovery.definition.Definitions;
 import dev.verdigris.discovery.model.Status;
-import dev.verdigris.discovery.registry.LocalRegistry;
 import dev.verdigris.discovery.registry.RegistryException;
 import dev.verdigris.discovery.registry.RegistryException.Reason;
 import dev.verdigris.sim.DiscoveryInstance.Kind;
 import dev.verdigris.sim.DiscoveryInstance.State;
+import dev.verdigris.sqlite.SqliteException;
+import dev.verdigris.store.StoreException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -37,7 +38,10 @@ final class DiscoveryClients {
     var definitions = new Definitions(instance.definitions(), List.of());
     request(
         instance.host,
-        registry -> registry.register(definitions, true),
+        agent ->
+            instance.kind == Kind.ROW
+                ? asRequest(agent.putMachine(instance.asRow(), Status.PASSING))
+                : agent.registry.register(definitions, true),
         () -> {
           cluster.note(instance, instance + " is registered");
           instance.isPending = false;
@@ -57,7 +61,10 @@ final class DiscoveryClients {
     instance.isPending = true;
     attempt(
         via,
-        registry -> registry.deregister(instance.host.name, instance.id),
+        agent ->
+            instance.kind == Kind.ROW
+                ? asRequest(agent.deleteMachine(instance.id))
+                : agent.registry.deregister(instance.host.name, instance.id),
         failure -> {
           if (failure == null || (failure == Reason.NOT_FOUND && via == instance.host)) {
             cluster.note(instance, instance + " is deregistered");
@@ -76,7 +83,11 @@ final class DiscoveryClients {
     instance.isPending = true;
     request(
         instance.host,
-        registry -> registry.setMaintenance(instance.id, enable, ""),
+        agent ->
+            instance.kind == Kind.ROW
+                ? asRequest(
+                    agent.putMachine(instance.asRow(), enable ? Status.CRITICAL : Status.PASSING))
+                : agent.registry.setMaintenance(instance.id, enable, ""),
         () -> {
           cluster.note(
               instance, instance + (enable ? " is in maintenance" : " is out of maintenance"));
@@ -90,7 +101,7 @@ final class DiscoveryClients {
     host.isMaintenancePending = true;
     request(
         host,
-        registry -> registry.setMaintenance("", enable, ""),
+        agent -> agent.registry.setMaintenance("", enable, ""),
         () -> {
           cluster.note(null, host + (enable ? " is in maintenance" : " is out of maintenance"));
           host.isMaintenancePending = false;
@@ -119,8 +130,18 @@ final class DiscoveryClients {
     cluster.after(DiscoveryInstance.HEARTBEAT_INTERVAL, this::startHeartbeats);
   }
 
+  /// A worker repeats a transaction that fails on a full or stalled disk.
+  private static CompletableFuture<?> asRequest(CompletableFuture<Boolean> transaction) {
+    return transaction.exceptionallyCompose(
+        failure ->
+            CompletableFuture.failedFuture(
+                failure instanceof StoreException || failure instanceof SqliteException
+                    ? new RegistryException(Reason.UNAVAILABLE, failure.toString())
+                    : failure));
+  }
+
   private void request(
-      DiscoveryHost host, Function<LocalRegistry, CompletableFuture<?>> call, Runnable onSuccess) {
+      DiscoveryHost host, Function<DiscoveryAgent, CompletableFuture<?>> call, Runnable onSuccess) {
     attempt(
         host,
         call,
@@ -138,14 +159,13 @@ final class DiscoveryClients {
   /// @param onEnd receives null if the request has succeeded
   private void attempt(
       DiscoveryHost host,
-      Function<LocalRegistry, CompletableFuture<?>> call,
+      Function<DiscoveryAgent, CompletableFuture<?>> call,
       Consumer<@Nullable Reason> onEnd) {
     DiscoveryAgent agent = cluster.runningAgent(host);
     if (agent == null) {
       onEnd.accept(Reason.UNAVAILABLE);
     } else {
-      await(
-          host, agent, call.apply(agent.registry).handle((_, failure) -> reasonOf(failure)), onEnd);
+      await(host, agent, call.apply(agent).handle((_, failure) -> reasonOf(failure)), onEnd);
     }
   }
 

@@ -81,9 +81,6 @@ final class DiscoveryCluster implements SimObserver, BugInjection, AutoCloseable
 
   long datagrams;
 
-  /// Whether the agents that start from now on serve the rows of [DiscoveryAgent#MACHINES].
-  boolean hasSqlServices;
-
   /// Null unless connections are modelled and traffic is counted.
   @Nullable DiscoveryTraffic traffic;
 
@@ -349,10 +346,20 @@ final class DiscoveryCluster implements SimObserver, BugInjection, AutoCloseable
 
   /// Returns whether packets can travel between a host and an instance's port.
   boolean canConnect(DiscoveryHost from, DiscoveryInstance to) {
+    if (to.kind == DiscoveryInstance.Kind.HOST) {
+      return from == to.host || reachesGossipPort(from, to.host);
+    }
     return from == to.host
         || (to.host.state != DiscoveryHost.State.OFF
             && !to.isFirewalled
             && !isTcpCut(from, to.host));
+  }
+
+  /// Returns whether a host's kernel would answer a connection to its gossip port.
+  boolean reachesGossipPort(DiscoveryHost from, DiscoveryHost to) {
+    return to.state != DiscoveryHost.State.OFF
+        && !isTcpCut(from, to)
+        && !world.network.isCutEitherWay(from.index, to.index);
   }
 
   /// Decides at random whether one packet is lost.
@@ -381,7 +388,7 @@ final class DiscoveryCluster implements SimObserver, BugInjection, AutoCloseable
     }
   }
 
-  private DiscoveryHost hostAt(NodeAddress address) {
+  DiscoveryHost hostAt(NodeAddress address) {
     return hosts.get(SimHost.indexOf(address));
   }
 

@@ -79,20 +79,22 @@ final class DiscoveryFaults {
   void populate() {
     cluster.checkDurationMax = Duration.ofMillis(random.nextBoolean() ? 5 : 400);
     double loss = random.nextInt(3) == 0 ? random.nextDouble(0.02) : 0;
+    RandomGenerator rows = cluster.world.seededRandom.stream("rows");
+    boolean doAllServeRows = rows.nextBoolean();
     for (DiscoveryHost host : cluster.hosts) {
       host.loss = loss;
+      host.hasSqlServices = doAllServeRows || rows.nextInt(3) == 0;
       var own = new ArrayList<>(List.of(create(host, COMMON, ANCHOR, Kind.NO_CHECK)));
       for (int i = 0; i < instancesPerHost; i++) {
-        own.add(
-            create(
-                host,
-                random.nextInt(5) == 0 ? RARE : COMMON,
-                "app" + i,
-                pick(List.of(Kind.values()))));
+        String service = random.nextInt(5) == 0 ? RARE : COMMON;
+        Kind kind = pick(Kind.registered());
+        own.add(create(host, service, "app" + i, rows.nextInt(4) == 0 ? Kind.ROW : kind));
       }
       for (DiscoveryInstance each : own) {
         each.isInFile =
-            each.id.equals(ANCHOR) || each.kind == Kind.SCRIPT || random.nextInt(8) == 0;
+            each.id.equals(ANCHOR)
+                || each.kind == Kind.SCRIPT
+                || (random.nextInt(8) == 0 && each.kind != Kind.ROW);
         each.isRegistered = each.isInFile;
       }
       cluster.after(
@@ -345,7 +347,8 @@ final class DiscoveryFaults {
 
   private void deregister(DiscoveryInstance instance, Duration duration, Runnable done) {
     stallSomeStore();
-    DiscoveryHost via = random.nextBoolean() ? instance.host : pick(cluster.hosts);
+    DiscoveryHost via =
+        random.nextBoolean() || instance.kind == Kind.ROW ? instance.host : pick(cluster.hosts);
     boolean returnsUnchanged = random.nextInt(3) == 0;
     clients.deregister(
         instance,

@@ -44,6 +44,13 @@ final class DiscoveryHost {
   double loss;
 
   long storeStalledUntilNanos;
+
+  /// Whether its agent serves the rows of [DiscoveryAgent#MACHINES] from its next start.
+  boolean hasSqlServices;
+
+  /// False for a prober of release 0.6.0, which reports nothing on hosts.
+  boolean testsHosts = true;
+
   boolean isInMaintenance;
 
   /// Whether a request to change [#isInMaintenance] is in progress.

@@ -4,6 +4,7 @@ import dev.verdigris.discovery.definition.Definitions;
 import dev.verdigris.discovery.definition.InvalidDefinitionException;
 import dev.verdigris.discovery.definition.ServiceDefinition;
 import dev.verdigris.discovery.model.Instance;
+import dev.verdigris.discovery.model.Service;
 import dev.verdigris.healthprotocol.ProbePlan;
 import java.time.Duration;
 import java.util.List;
@@ -37,12 +38,21 @@ final class DiscoveryInstance {
     TTL,
     SCRIPT,
     /// Follows another instance on the host, which has an HTTP check of the same application.
-    ALIAS;
+    ALIAS,
+    /// A row of the application's table. Its maintenance is the status `critical` in that row.
+    ROW,
+    /// No application, but the host as the view `verdigris_hosts` shows it.
+    HOST;
+
+    /// Returns the kinds of registrations.
+    static List<Kind> registered() {
+      return List.of(values()).subList(0, ROW.ordinal());
+    }
 
     /// Returns whether peers can keep the instance for long without its owner.
     boolean outlivesOwner() {
       return switch (this) {
-        case NO_CHECK, HTTP, HTTP_LOOPBACK, HTTP_REMOTE, GRPC, TCP -> true;
+        case NO_CHECK, HTTP, HTTP_LOOPBACK, HTTP_REMOTE, GRPC, TCP, ROW, HOST -> true;
         case HTTP_PRIVATE, HTTP_SECRET, TTL, SCRIPT, ALIAS -> false;
       };
     }
@@ -115,6 +125,22 @@ final class DiscoveryInstance {
     this.period = period;
   }
 
+  /// Returns the subject by which the oracle judges the view of a host.
+  static DiscoveryInstance ofHost(DiscoveryHost host) {
+    var subject = new DiscoveryInstance(host, "", "", Kind.HOST, host.address, 0, Duration.ZERO);
+    subject.isRegistered = true;
+    return subject;
+  }
+
+  /// Returns whether a host can know of the instance.
+  boolean isVisibleAt(DiscoveryHost asker) {
+    return kind != Kind.ROW || asker.hasSqlServices;
+  }
+
+  Service asRow() {
+    return Service.of(id, service, address, port);
+  }
+
   String endpoint() {
     return address + ":" + port;
   }
@@ -170,7 +196,7 @@ final class DiscoveryInstance {
             .formatted(period.toSeconds(), CHECK_TIMEOUT.toSeconds());
     String http = periodic + "'HTTP':'http://%s:%d/" + id + "'%s}";
     return switch (type) {
-      case NO_CHECK -> "";
+      case NO_CHECK, ROW, HOST -> "";
       case HTTP, HTTP_REMOTE -> http.formatted(address, port, "");
       case HTTP_LOOPBACK -> http.formatted("127.0.0.1", port, "");
       case HTTP_PRIVATE -> http.formatted("127.0.0.1", port + PRIVATE_PORT_OFFSET, "");

@@ -4,6 +4,7 @@ import static dev.verdigris.sim.DiscoveryAgent.KEEP_UNSUPERVISED;
 import static dev.verdigris.sim.DiscoveryAgent.RESTART_GRACE;
 import static dev.verdigris.sim.DiscoveryTimeline.SETTLE;
 
+import dev.verdigris.discovery.hosts.Host;
 import dev.verdigris.discovery.model.Instance;
 import dev.verdigris.sim.DiscoveryCluster.Note;
 import dev.verdigris.sim.DiscoveryHost.Exit;
@@ -13,6 +14,7 @@ import dev.verdigris.sim.DiscoveryTimeline.HostFacts;
 import dev.verdigris.sim.DiscoveryTimeline.InstanceFacts;
 import dev.verdigris.sim.DiscoveryTimeline.PairFacts;
 import dev.verdigris.sim.DiscoveryTimeline.Streak;
+import dev.verdigris.store.SqlNames;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
@@ -20,6 +22,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +33,9 @@ import org.jspecify.annotations.Nullable;
 /// Both obligations last. Once a host must return an instance, it may not leave it out for a
 /// moment, unless the evidence for it ends. Once it must leave one out, it may not return it again
 /// until the instance recovers.
+///
+/// The view `verdigris_hosts` is judged by the same rules: a host is like an instance without a check, which
+/// is returned while it is routable.
 final class DiscoveryOracle {
   static final Duration SAMPLE_INTERVAL = Duration.ofMillis(200);
 
@@ -58,6 +65,9 @@ final class DiscoveryOracle {
   /// The time for rows to reach a host after both stores work again.
   private static final Duration ROWS = Duration.ofSeconds(20);
 
+  /// The further time that a host needs to test a row itself, if the probers do not know that row.
+  private static final Duration OWN_TEST = Duration.ofSeconds(5);
+
   private static final int HISTORY_LINES = 60;
 
   /// What one host has to answer about one instance.
@@ -66,7 +76,7 @@ final class DiscoveryOracle {
     boolean hasRows;
     boolean wasReturned;
 
-    /// The immutable result of the lookup from which [#wasReturned] was derived.
+    /// The immutable result of the last lookup, from which [#wasReturned] was derived.
     List<Instance> answer = List.of();
 
     /// Why the instance must stay out while it fails, or while it is withdrawn.
@@ -109,22 +119,67 @@ final class DiscoveryOracle {
       DiscoveryAgent agent = timeline.of(asker).serving.holds() ? asker.agent : null;
       var answers = new HashMap<String, List<Instance>>();
       for (DiscoveryInstance instance : cluster.instances) {
-        Obligation obligation =
-            obligations
-                .computeIfAbsent(
-                    instance,
-                    _ ->
-                        Stream.generate(Obligation::new)
-                            .limit(cluster.hosts.size())
-                            .toArray(Obligation[]::new))[asker.index];
+        Obligation obligation = obligationOf(asker, instance);
+        if (!instance.isVisibleAt(asker)) {
+          obligation.hasRows = true; // no other host has to wait for it
+          continue;
+        }
         updateMustReturn(asker, instance, obligation);
         String reason = whyLeftOut(asker, instance, obligation);
         if (agent != null) {
           List<Instance> answer = answers.computeIfAbsent(instance.service, agent::lookUp);
-          compare(asker, instance, obligation, reason, answer);
+          boolean isReturned =
+              answer.equals(obligation.answer) ? obligation.wasReturned : instance.isIn(answer);
+          obligation.answer = answer;
+          compare(asker, instance, obligation, reason, isReturned);
         }
       }
+      checkView(asker);
     }
+  }
+
+  private Obligation obligationOf(DiscoveryHost asker, DiscoveryInstance instance) {
+    return obligations
+        .computeIfAbsent(
+            instance,
+            _ ->
+                Stream.generate(Obligation::new)
+                    .limit(cluster.hosts.size())
+                    .toArray(Obligation[]::new))[asker.index];
+  }
+
+  /// Clients read the view before the catalog is ready. It then shows the stored rows, which must still have
+  /// the healthy hosts.
+  private void checkView(DiscoveryHost asker) {
+    HostFacts facts = timeline.of(asker);
+    DiscoveryAgent agent = cluster.runningAgent(asker);
+    boolean isCurrent = agent != null && agent.registry.hosts().isReady();
+    boolean isJudged = isCurrent || (agent != null && facts.storeWorking.lasts(KEEP_UNSUPERVISED));
+    Set<String> routable = agent != null && isJudged ? routableAt(asker, agent) : Set.of();
+    for (DiscoveryInstance subject : timeline.hostSubjects) {
+      Obligation obligation = obligationOf(asker, subject);
+      updateMustReturn(asker, subject, obligation);
+      String reason = whyLeftOut(asker, subject, obligation);
+      if (isJudged && (isCurrent || reason == null)) {
+        compare(asker, subject, obligation, reason, routable.contains(subject.host.name));
+      }
+    }
+  }
+
+  /// The table waits for the database, whereas the list in memory must not.
+  private Set<String> routableAt(DiscoveryHost asker, DiscoveryAgent agent) {
+    Stream<String> names =
+        timeline.of(asker).storeWorking.lasts(SPREAD)
+            ? asker
+                .machine
+                .store
+                .query("SELECT name FROM " + SqlNames.HOSTS + " WHERE routable")
+                .stream()
+                .map(List::getFirst)
+            : agent.registry.hosts().all().values().stream()
+                .filter(Host::isRoutable)
+                .map(Host::name);
+    return names.collect(Collectors.toSet());
   }
 
   private void compare(
@@ -132,10 +187,7 @@ final class DiscoveryOracle {
       DiscoveryInstance instance,
       Obligation obligation,
       @Nullable String reason,
-      List<Instance> answer) {
-    boolean isReturned =
-        answer.equals(obligation.answer) ? obligation.wasReturned : instance.isIn(answer);
-    obligation.answer = answer;
+      boolean isReturned) {
     if (isReturned != obligation.wasReturned) {
       obligation.wasReturned = isReturned;
       cluster.history.add(
@@ -176,7 +228,8 @@ final class DiscoveryOracle {
       DiscoveryHost asker, DiscoveryInstance instance, Obligation obligation) {
     Streak good = timeline.of(instance).good;
     Streak heard = timeline.of(asker, instance.host).heard;
-    obligation.hasRows &= instance.isRegistered;
+    obligation.hasRows &=
+        instance.isRegistered && (instance.kind != Kind.ROW || !instance.isInMaintenance);
     if (!good.holds() || !cluster.canConnect(asker, instance) || !hasEvidence(asker, instance)) {
       obligation.mustReturn = false;
     } else if (!obligation.mustReturn && good.lasts(checkBound(instance)) && heard.holds()) {
@@ -192,7 +245,10 @@ final class DiscoveryOracle {
   private boolean hasEvidence(DiscoveryHost asker, DiscoveryInstance instance) {
     DiscoveryHost host = instance.host;
     HostFacts owner = timeline.of(host);
-    boolean isOpenToPeers = timeline.of(instance).open.lasts(SETTLE);
+    boolean isOpenToPeers =
+        timeline.of(instance).open.lasts(SETTLE)
+            && (!mayLackProbers(instance)
+                || timeline.of(timeline.hostSubjects.get(host.index)).open.lasts(SETTLE));
     if (instance.kind == Kind.HTTP_REMOTE && !isOpenToPeers) {
       return false;
     }
@@ -221,6 +277,11 @@ final class DiscoveryOracle {
     return timeline.clean.lasts(SETTLE)
         && owner.isSingleOutage
         && owner.outage.compareTo(grace) < 0;
+  }
+
+  /// Returns whether the probers of an instance may not know it, so that it first follows its host.
+  private boolean mayLackProbers(DiscoveryInstance instance) {
+    return instance.kind == Kind.ROW && !cluster.hosts.stream().allMatch(instance::isVisibleAt);
   }
 
   private boolean doAllHaveRows(DiscoveryInstance instance) {
@@ -266,6 +327,11 @@ final class DiscoveryOracle {
   }
 
   private boolean isWithdrawalHeard(DiscoveryHost asker, DiscoveryInstance instance) {
+    if (instance.kind == Kind.ROW && !isInMaintenance(instance.host)) { // only the row says so
+      return timeline.of(asker, instance.host).heard.lasts(SPREAD)
+          && timeline.of(asker).storeWorking.lasts(ROWS)
+          && timeline.of(instance.host).storeWorking.lasts(ROWS);
+    }
     DiscoveryHost via = instance.isRegistered ? null : instance.deregisteredAt;
     if (via == null) {
       return timeline.of(asker, instance.host).heard.lasts(SPREAD);
@@ -279,6 +345,10 @@ final class DiscoveryOracle {
                 && timeline.of(via).storeWorking.lasts(ROWS)));
   }
 
+  private boolean isInMaintenance(DiscoveryHost host) {
+    return timeline.of(timeline.hostSubjects.get(host.index)).withdrawn.lasts(SPREAD);
+  }
+
   private @Nullable String whyLeftOutWithoutOwner(DiscoveryHost asker, DiscoveryInstance instance) {
     DiscoveryHost host = instance.host;
     InstanceFacts facts = timeline.of(instance);
@@ -290,11 +360,17 @@ final class DiscoveryOracle {
         && lasts(asker, timeline.of(host).silent, SPREAD)) {
       return "its owner has left";
     }
+    if (mayLackProbers(instance) && host.state != DiscoveryHost.State.OFF) {
+      down = down.plus(OWN_TEST);
+    }
     if (!lasts(asker, unheard, down) || !timeline.orderly.lasts(down)) {
       return null;
     }
     if (facts.closed.lasts(SPREAD)) {
       return "its owner is silent and its port is closed";
+    }
+    if (instance.kind == Kind.HOST && lasts(asker, timeline.of(asker, host).unlinked, down)) {
+      return "it is cut off";
     }
     boolean isGraceOver =
         lasts(
@@ -307,7 +383,7 @@ final class DiscoveryOracle {
     // A hang that begins during the outage waits for the next complete connection.
     Duration connection =
         timeline.of(host).silent.covers(unheard) ? Duration.ZERO : Duration.ofMinutes(1);
-    if (instance.kind == Kind.TCP
+    if ((instance.kind == Kind.TCP || instance.kind == Kind.ROW)
         && host.state == DiscoveryHost.State.HUNG
         && timeline.of(host).silent.lasts(down.plus(SPREAD).plus(connection))) {
       return "its host hangs";
@@ -350,8 +426,9 @@ final class DiscoveryOracle {
 
   /// Returns whether a host may consider itself isolated, and the service may have no other instance.
   private boolean mayUseLastKnown(DiscoveryHost asker, DiscoveryInstance instance) {
-    if (instance.service.equals(DiscoveryFaults.COMMON)
-        && timeline.of(asker).inService.lasts(SPREAD)) {
+    if (instance.kind == Kind.HOST // a last known host is not routable
+        || (instance.service.equals(DiscoveryFaults.COMMON)
+            && timeline.of(asker).inService.lasts(SPREAD))) {
       return false;
     }
     long lost =
@@ -374,7 +451,9 @@ final class DiscoveryOracle {
     Instance listed = agent.catalog.instance(instance.host.name, instance.id);
     String view =
         listed == null
-            ? "nothing"
+            ? instance.kind == Kind.HOST
+                ? String.valueOf(agent.registry.hosts().find(instance.host.name))
+                : "nothing"
             : listed.address()
                 + ":"
                 + listed.service().port()

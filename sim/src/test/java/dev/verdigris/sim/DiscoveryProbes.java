@@ -6,6 +6,7 @@ import dev.verdigris.discovery.model.ProbeResult;
 import dev.verdigris.discovery.model.Status;
 import dev.verdigris.healthprotocol.HealthProtocol;
 import dev.verdigris.healthprotocol.ProbePlan;
+import dev.verdigris.model.NodeAddress;
 import dev.verdigris.sim.DiscoveryInstance.State;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -94,6 +95,25 @@ final class DiscoveryProbes implements Probes {
     } else {
       after(HealthProtocol.PROBE_TIMEOUT, () -> onResult.accept(false));
     }
+  }
+
+  @Override
+  public void testHost(NodeAddress gossip, Consumer<Boolean> onResult) {
+    if (!host.testsHosts) {
+      return;
+    }
+    connections++;
+    cluster.thresholds.onPortTest(host, cluster.now());
+    DiscoveryHost other = cluster.hostAt(gossip);
+    boolean isAnswered =
+        cluster.reachesGossipPort(host, other)
+            && !cluster.isLost(host, other)
+            && !cluster.isLost(other, host);
+    if (cluster.traffic != null) {
+      cluster.traffic.onProbe(host, other, isAnswered, false);
+    }
+    after(
+        isAnswered ? ROUND_TRIP : HealthProtocol.PROBE_TIMEOUT, () -> onResult.accept(isAnswered));
   }
 
   @Override

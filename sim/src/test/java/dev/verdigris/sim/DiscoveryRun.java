@@ -8,13 +8,16 @@ import dev.verdigris.discovery.tables.CatalogTables;
 import dev.verdigris.model.InvariantViolationError;
 import dev.verdigris.sim.schedule.SeededRandom;
 import dev.verdigris.store.ContentDigest;
+import dev.verdigris.store.SqlNames;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -145,10 +148,11 @@ final class DiscoveryRun {
     }
   }
 
-  private static Set<String> registered(DiscoveryCluster cluster) {
+  private static Set<String> registered(
+      DiscoveryCluster cluster, Predicate<DiscoveryInstance> isIncluded) {
     var expected = new TreeSet<String>();
     for (DiscoveryInstance each : cluster.instances) {
-      if (each.isRegistered || each.isPending) {
+      if ((each.isRegistered || each.isPending) && isIncluded.test(each)) {
         each.definitions()
             .forEach(
                 one -> expected.add(each.host + "/" + one.service().id() + "@" + each.endpoint()));
@@ -159,8 +163,8 @@ final class DiscoveryRun {
 
   /// Compares the catalog of every host with the registrations, which are all healthy.
   private static @Nullable String findWrongCatalog(DiscoveryCluster cluster) {
-    Set<String> expected = registered(cluster);
     for (DiscoveryHost host : cluster.hosts) {
+      Set<String> expected = registered(cluster, each -> each.isVisibleAt(host));
       DiscoveryAgent agent = Objects.requireNonNull(host.agent);
       var answers = new TreeSet<String>();
       var unhealthy = new TreeSet<String>();
@@ -186,6 +190,12 @@ final class DiscoveryRun {
             + ", and has unhealthy "
             + unhealthy;
       }
+      List<?> alive =
+          host.machine.store.query("SELECT name FROM " + SqlNames.HOSTS + " WHERE state = 'alive'");
+      if (alive.size() != cluster.hosts.size()
+          || agent.registry.hosts().all().size() != alive.size()) {
+        return "the view of " + host + " has " + agent.registry.hosts().all().values();
+      }
       if (!agent.registry.problems().isEmpty()) {
         return host + " reports " + agent.registry.problems();
       }
@@ -194,7 +204,7 @@ final class DiscoveryRun {
   }
 
   private static @Nullable String findWrongRows(DiscoveryCluster cluster) {
-    Set<String> expected = registered(cluster);
+    Set<String> expected = registered(cluster, each -> each.kind != DiscoveryInstance.Kind.ROW);
     ContentDigest first = cluster.hosts.getFirst().machine.store.digest();
     for (DiscoveryHost host : cluster.hosts) {
       HostStore store = host.machine.store;

@@ -3,10 +3,10 @@ package dev.verdigris.sim;
 import dev.verdigris.discovery.environment.CatalogStore;
 import dev.verdigris.discovery.tables.CatalogRows;
 import dev.verdigris.sqlite.Connection;
+import dev.verdigris.store.LocalTable;
 import dev.verdigris.store.database.Replica;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -58,8 +58,8 @@ final class DiscoverySharedTables implements DiscoveryAgent.Database, AutoClosea
   }
 
   @Override
-  public CompletableFuture<Boolean> replaceDownNodes(
-      SimProcess process, Map<String, Long> sinceMillis) {
+  public CompletableFuture<Boolean> replaceLocalRows(
+      SimProcess process, LocalTable table, List<List<@Nullable Object>> rows) {
     return CompletableFuture.completedFuture(true);
   }
 

@@ -20,7 +20,7 @@ class DiscoverySqlServicesTest {
 
   @Test
   void rowOfOneHostIsAnInstanceOnAllHostsAlsoAfterARestart() {
-    cluster.hasSqlServices = true;
+    cluster.hosts.forEach(each -> each.hasSqlServices = true);
     cluster.hosts.forEach(cluster::start);
     cluster.world.run(Duration.ofSeconds(6));
     DiscoveryHost owner = cluster.hosts.getLast();

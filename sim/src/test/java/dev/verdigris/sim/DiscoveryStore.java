@@ -22,8 +22,8 @@ import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.Commit;
 import dev.verdigris.store.ContentDigest;
 import dev.verdigris.store.LocalResult;
+import dev.verdigris.store.LocalTable;
 import dev.verdigris.store.ReplicaConfig;
-import dev.verdigris.store.SqlNames;
 import dev.verdigris.store.database.Replica;
 import dev.verdigris.time.HybridClock;
 import java.nio.charset.StandardCharsets;
@@ -53,11 +53,6 @@ final class DiscoveryStore implements HostStore, DiscoveryAgent.Database {
           CatalogTables.DEREGISTRATIONS, CatalogKey.Kind.SERVICE,
           CatalogTables.CHECKS, CatalogKey.Kind.CHECK);
 
-  private static final String DOWN_NODES_TABLE =
-      "CREATE TABLE "
-          + SqlNames.DOWN_NODES
-          + " (name TEXT PRIMARY KEY NOT NULL, since INTEGER NOT NULL) WITHOUT ROWID";
-
   /// The actor of the template. Its bytes occur only where a host's actor ID belongs.
   private static final ActorId PLACEHOLDER_ACTOR =
       new ActorId(0x5eed_7e3a_91c4_0b2dL, 0x8f1d_63a9_4c5e_72b7L);
@@ -86,7 +81,9 @@ final class DiscoveryStore implements HostStore, DiscoveryAgent.Database {
   static Replica openEmpty() {
     Replica empty = Replica.open(ReplicaConfig.memory(PLACEHOLDER_ACTOR), new HybridClock(() -> 0));
     empty.applySchema(List.of(CatalogTables.SCHEMA, DiscoveryAgent.MACHINES_SCHEMA));
-    empty.connection().exec(DOWN_NODES_TABLE);
+    for (LocalTable table : LocalTable.values()) {
+      empty.connection().exec(table.createSql());
+    }
     return empty;
   }
 
@@ -143,8 +140,8 @@ final class DiscoveryStore implements HostStore, DiscoveryAgent.Database {
   }
 
   @Override
-  public CompletableFuture<Boolean> replaceDownNodes(
-      SimProcess process, Map<String, Long> sinceMillis) {
+  public CompletableFuture<Boolean> replaceLocalRows(
+      SimProcess process, LocalTable table, List<List<@Nullable Object>> rows) {
     var result = new CompletableFuture<Boolean>();
     submit(
         process,
@@ -152,12 +149,7 @@ final class DiscoveryStore implements HostStore, DiscoveryAgent.Database {
           if (process.host().applyFailureRate > 0) {
             result.completeExceptionally(SqliteException.error("database or disk is full"));
           } else {
-            var rows = new CatalogRows(connection()::cached);
-            rows.execute("DELETE FROM " + SqlNames.DOWN_NODES);
-            sinceMillis.forEach(
-                (name, since) ->
-                    rows.execute(
-                        "INSERT INTO " + SqlNames.DOWN_NODES + " VALUES (?, ?)", name, since));
+            replica().replaceLocalRows(table, rows);
             result.complete(true);
           }
           return null;

@@ -115,6 +115,8 @@ final class DiscoveryTimeline {
     /// Gossip works in both directions.
     final Streak linked = new Streak();
 
+    final Streak unlinked = new Streak();
+
     /// Both agents have served and been linked for [#SETTLE], in an orderly network.
     final Streak heard = new Streak();
 
@@ -158,17 +160,22 @@ final class DiscoveryTimeline {
               && isFresh);
       failing.update(
           switch (each.kind) {
-            case NO_CHECK -> false;
+            case NO_CHECK, ROW, HOST -> false;
             case TCP -> each.state == State.DEAD;
             default -> each.state != State.HEALTHY || host.state == DiscoveryHost.State.HUNG;
           });
       DiscoveryInstance listener =
-          Objects.requireNonNull(cluster.listenerAt(each.address, each.port));
+          each.kind == Kind.HOST
+              ? each
+              : Objects.requireNonNull(cluster.listenerAt(each.address, each.port));
       closed.update(
           listener.state == State.DEAD
               || listener.isFirewalled
               || host.state == DiscoveryHost.State.OFF);
-      open.update(!closed.holds() && !cluster.hasTcpCut(host));
+      open.update(
+          each.kind == Kind.HOST
+              ? cluster.hosts.stream().allMatch(other -> cluster.reachesGossipPort(other, host))
+              : !closed.holds() && !cluster.hasTcpCut(host));
       withdrawn.update(
           (!isListed && !each.isPending) || (host.isInMaintenance && !host.isMaintenancePending));
     }
@@ -179,6 +186,9 @@ final class DiscoveryTimeline {
 
   /// No host loses many packets, and gossip is cut, if at all, between whole groups in both directions.
   final Streak orderly = new Streak();
+
+  /// One [Kind#HOST] for each host, by its index.
+  final List<DiscoveryInstance> hostSubjects;
 
   private final DiscoveryCluster cluster;
   private final List<HostFacts> hosts = new ArrayList<>();
@@ -191,6 +201,7 @@ final class DiscoveryTimeline {
   /// @param cluster has settled, so what is true now counts as having always been true
   DiscoveryTimeline(DiscoveryCluster cluster) {
     this.cluster = cluster;
+    hostSubjects = cluster.hosts.stream().map(DiscoveryInstance::ofHost).toList();
     for (DiscoveryHost _ : cluster.hosts) {
       hosts.add(new HostFacts());
       cluster.hosts.forEach(_ -> pairs.add(new PairFacts()));
@@ -237,6 +248,7 @@ final class DiscoveryTimeline {
         PairFacts pair = of(asker, owner);
         boolean wasLinked = pair.linked.holds();
         pair.linked.update(!network.isCutEitherWay(asker.index, owner.index));
+        pair.unlinked.update(!pair.linked.holds());
         // Since the last update, the link has returned, and only then has the owner fallen silent.
         boolean wasBrieflyHeard =
             !wasLinked && pair.linked.holds() && owner.cutChangesBeforeOutage > cutChanges;
@@ -260,5 +272,6 @@ final class DiscoveryTimeline {
     }
     cutChanges = cluster.cutChanges;
     cluster.instances.forEach(each -> of(each).update(each));
+    hostSubjects.forEach(each -> of(each).update(each));
   }
 }

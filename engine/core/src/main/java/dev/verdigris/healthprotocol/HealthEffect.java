@@ -15,6 +15,10 @@ public sealed interface HealthEffect {
   record TestPort(ActorId owner, String instance, boolean isOwnerOnLoopback)
       implements HealthEffect {}
 
+  /// Tests whether a [host][InstanceDirectory#HOST] accepts or refuses a TCP connection to its gossip address. The
+  /// result counts as that of `test`.
+  record TestHost(TestPort test, NodeAddress address) implements HealthEffect {}
+
   /// Runs a check of an instance once. The driver must pass this object and the outcome to
   /// [HealthProtocol#onCheckRun].
   ///

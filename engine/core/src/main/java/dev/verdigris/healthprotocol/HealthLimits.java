@@ -16,4 +16,8 @@ public record HealthLimits(int fanout, int promptRelaysMax, int testsPerRoundMax
       throw new IllegalArgumentException("a limit of the health protocol is out of range");
     }
   }
+
+  HealthLimits withTestsPerRoundMax(int count) {
+    return new HealthLimits(fanout, promptRelaysMax, count, pingedMax);
+  }
 }

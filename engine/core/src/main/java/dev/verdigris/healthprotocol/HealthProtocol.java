@@ -64,6 +64,7 @@ public final class HealthProtocol {
   private final Gossip gossip;
   private final PeerProber prober;
   private final LocalProber localProber;
+  private final FallbackProber fallback;
   private final Sweep sweep;
   private final SweepTrigger trigger;
   private final OwnerMonitor monitor;
@@ -108,16 +109,19 @@ public final class HealthProtocol {
             gossip,
             limits,
             directory::planOf,
-            out,
+            this::startProbe,
             () -> clock.unixNanos() / 1_000_000,
             this::onFinding);
-    sweep = new Sweep(limits, ring, gossip, random, out);
+    sweep = new Sweep(limits, ring, gossip, random, this::startProbe);
     trigger = new SweepTrigger(ring, gossip, sweep, now);
     localProber =
-        new LocalProber(limits, ring, trigger, gossip, directory, out, this::markOutdated);
+        new LocalProber(
+            limits, ring, trigger, gossip, directory, this::startProbe, this::markOutdated);
+    fallback =
+        new FallbackProber(limits, ring, gossip, directory, this::startProbe, this::markOutdated);
     monitor =
         new OwnerMonitor(
-            ring, gossip, prober, localProber, sweep, trigger, directory, settings, out);
+            ring, gossip, prober, localProber, fallback, sweep, trigger, directory, settings, out);
     revalidator = new Revalidator(ring, gossip, directory);
     nextRound = now;
     nextExpiry = now;
@@ -275,19 +279,31 @@ public final class HealthProtocol {
     monitor.markOutdated(owner);
   }
 
+  /// The driver finds the address of an instance in the catalog, but only the membership has that of a host.
+  private void startProbe(HealthEffect probe) {
+    if (probe instanceof HealthEffect.TestPort test
+        && test.instance().equals(InstanceDirectory.HOST)) {
+      out.accept(new HealthEffect.TestHost(test, monitor.addressOf(test.owner())));
+    } else {
+      out.accept(probe);
+    }
+  }
+
   public void onPortTested(HealthEffect.TestPort test, boolean isOpen, Moment now) {
     prober.onPortTested(test.owner(), test.instance(), isOpen, now);
     localProber.onPortTested(test.owner(), test.instance(), isOpen, now);
+    fallback.tests.onPortTested(test.owner(), test.instance(), isOpen, now);
     sweep.onPortTested(test.owner(), isOpen, monitor);
   }
 
   public void onCheckRun(HealthEffect.RunCheck run, ProbePlan.Outcome outcome, Moment now) {
-    prober.onCheckRun(run, outcome, now);
+    (fallback.tests.hasStarted(run) ? fallback.tests : prober).onCheckRun(run, outcome, now);
   }
 
   /// Reports that the directory's entries for an owner may have changed.
   public void onCatalogChanged(ActorId owner, Moment now) {
     prober.onCatalogChanged(owner, instance -> isProbeable(owner, instance), now);
+    fallback.tests.onCatalogChanged(owner, instance -> isProbeable(owner, instance), now);
     if (!monitor.isServing()) {
       trigger.onOwnerLoaded(now);
     }
@@ -346,6 +362,7 @@ public final class HealthProtocol {
     return monitor.isBusy()
         || prober.isBusy()
         || localProber.isBusy()
+        || fallback.tests.isBusy()
         || sweep.isBusy()
         || gossip.hasIncompleteLogs()
         || isSearching(now);
@@ -372,6 +389,7 @@ public final class HealthProtocol {
     monitor.judgeOutdated(now);
     prober.runRound(now);
     localProber.runRound(now);
+    fallback.tests.runRound(now);
     sweep.runRound(monitor, now);
     monitor.judgeOutdated(now);
     if (ring.size() > limits.fanout()
@@ -412,6 +430,7 @@ public final class HealthProtocol {
     ring.checkInvariants();
     gossip.checkInvariants();
     prober.checkInvariants();
+    fallback.tests.checkInvariants();
     monitor.checkInvariants();
     HealthLog own = Objects.requireNonNull(gossip.logOf(ring.self().actor()));
     for (HealthPacket.Numbered each : own.after(0)) {

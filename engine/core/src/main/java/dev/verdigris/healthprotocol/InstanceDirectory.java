@@ -7,6 +7,10 @@ import java.util.Set;
 /// The catalog as the [HealthProtocol] reads it. The methods are called on the protocol's thread and
 /// must not block. The sets are empty for an unknown owner.
 public interface InstanceDirectory {
+  /// The ID under which an owner's host itself is judged like an instance without checks. Its port is the
+  /// gossip port, which also counts as open if the host's kernel refuses the connection.
+  String HOST = "";
+
   /// Returns whether the actor owns a node of the catalog.
   boolean isOwner(ActorId actor);
 
@@ -30,6 +34,11 @@ public interface InstanceDirectory {
   /// Returns whether the instance of a request exists, in the form that the request has seen.
   default boolean isTargetOf(HealthEntry.DeregistrationRequest request) {
     return instancesOf(request.owner()).contains(request.instance());
+  }
+
+  /// Returns whether an instance is [#HOST], or has no registration, so that other nodes may not know it.
+  default boolean followsHost(ActorId owner, String instance) {
+    return false;
   }
 
   /// Returns the instances that ask to be probed from outside at all times.

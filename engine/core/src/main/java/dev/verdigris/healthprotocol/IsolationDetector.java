@@ -1,6 +1,7 @@
 package dev.verdigris.healthprotocol;
 
 import dev.verdigris.model.ActorId;
+import dev.verdigris.protocol.Event;
 import dev.verdigris.time.Moment;
 import java.time.Duration;
 import java.util.HashSet;
@@ -15,19 +16,22 @@ import java.util.Set;
 ///
 /// Only recent losses count. Otherwise hosts that crashed one by one would eventually form a
 /// majority, and their instances would return.
-final class IsolationDetector {
+public final class IsolationDetector {
   /// Losses that follow each other within this time belong to one outage.
   static final Duration QUIET_PERIOD = Duration.ofSeconds(30);
 
   /// An outage that has not isolated this node after this time is closed.
   static final Duration OUTAGE_MAX = Duration.ofMinutes(5);
 
+  /// How long an isolated node returns last known instances, unless peers keep instances for longer.
+  public static final Duration LAST_KNOWN_MAX = Duration.ofMinutes(10);
+
   private final Set<ActorId> lost = new HashSet<>();
   private Moment firstLoss = Moment.START;
   private Moment lastLoss = Moment.START;
   private boolean isIsolated;
 
-  void addLost(ActorId member, Moment now) {
+  public void addLost(ActorId member, Moment now) {
     closeOldOutage(now);
     firstLoss = lost.isEmpty() ? now : firstLoss;
     lastLoss = now;
@@ -35,14 +39,21 @@ final class IsolationDetector {
   }
 
   /// Stops counting a member that has returned, or is known to be gone for good.
-  void removeLost(ActorId member) {
+  public void removeLost(ActorId member) {
     lost.remove(member);
+  }
+
+  /// Stops counting a member that is down on purpose.
+  public void onDown(ActorId member, Event.DownReason reason) {
+    if (reason == Event.DownReason.LEFT || reason == Event.DownReason.OTHER_CLUSTER) {
+      lost.remove(member);
+    }
   }
 
   /// @param alive the number of other members that are alive and not suspected
   /// @param unreachable how many of those this node cannot reach
   /// @return whether [#isIsolated] has changed
-  boolean update(int alive, int unreachable, boolean distrustsSelf, Moment now) {
+  public boolean update(int alive, int unreachable, boolean distrustsSelf, Moment now) {
     closeOldOutage(now);
     boolean before = isIsolated;
     isIsolated =
@@ -57,12 +68,12 @@ final class IsolationDetector {
     }
   }
 
-  boolean isIsolated() {
+  public boolean isIsolated() {
     return isIsolated;
   }
 
   /// Returns whether this node is isolated, and lost the member in that outage.
-  boolean isCutOffFrom(ActorId member) {
+  public boolean isCutOffFrom(ActorId member) {
     return isIsolated && lost.contains(member);
   }
 }

@@ -1,5 +1,7 @@
 package dev.verdigris.healthprotocol;
 
+import static dev.verdigris.healthprotocol.InstanceDirectory.HOST;
+import static dev.verdigris.healthprotocol.IsolationDetector.LAST_KNOWN_MAX;
 import static dev.verdigris.model.InvariantViolationError.check;
 
 import dev.verdigris.collect.SmallCollections;
@@ -8,6 +10,7 @@ import dev.verdigris.healthprotocol.OwnerStatus.Agent;
 import dev.verdigris.healthprotocol.OwnerStatus.Verdict;
 import dev.verdigris.healthprotocol.PeerProber.Supervision;
 import dev.verdigris.model.ActorId;
+import dev.verdigris.model.NodeAddress;
 import dev.verdigris.protocol.Event;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.time.Moment;
@@ -18,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -53,9 +57,6 @@ final class OwnerMonitor implements Sweep.Owners {
 
   /// The same for an owner that has never announced, and may not run discovery at all.
   static final Duration FIRST_ANNOUNCEMENT_WAIT = Duration.ofSeconds(1);
-
-  /// How long an isolated node returns last known instances, unless peers keep instances for longer.
-  static final Duration LAST_KNOWN_MAX = Duration.ofMinutes(10);
 
   /// How long a request to deregister an instance waits for an outage of its owner. An owner that is
   /// up has obeyed or rejected it by then.
@@ -102,6 +103,7 @@ final class OwnerMonitor implements Sweep.Owners {
   private final Gossip gossip;
   private final PeerProber prober;
   private final LocalProber localProber;
+  private final FallbackProber fallback;
   private final Sweep sweep;
   private final SweepTrigger trigger;
   private final InstanceDirectory directory;
@@ -125,6 +127,7 @@ final class OwnerMonitor implements Sweep.Owners {
       Gossip gossip,
       PeerProber prober,
       LocalProber localProber,
+      FallbackProber fallback,
       Sweep sweep,
       SweepTrigger trigger,
       InstanceDirectory directory,
@@ -135,6 +138,7 @@ final class OwnerMonitor implements Sweep.Owners {
     this.gossip = gossip;
     this.prober = prober;
     this.localProber = localProber;
+    this.fallback = fallback;
     this.sweep = sweep;
     this.trigger = trigger;
     this.directory = directory;
@@ -164,11 +168,20 @@ final class OwnerMonitor implements Sweep.Owners {
         : null;
   }
 
+  /// The host is the last choice, because a firewall that rejects connections passes its test.
   @Override
   public List<String> testableInstancesOf(ActorId actor, boolean arePassing) {
-    return directory.instancesOf(actor).stream()
-        .filter(id -> directory.isPassing(actor, id) == arePassing && isProbeable(actor, id))
-        .toList();
+    List<String> registered =
+        directory.instancesOf(actor).stream()
+            .filter(id -> !directory.followsHost(actor, id))
+            .filter(id -> directory.isPassing(actor, id) == arePassing && isProbeable(actor, id))
+            .toList();
+    return registered.isEmpty()
+            && arePassing
+            && isProbeable(actor, HOST)
+            && directory.isPassing(actor, HOST)
+        ? List.of(HOST)
+        : registered;
   }
 
   /// Returns the other owners whose instances may be in the answers.
@@ -260,9 +273,7 @@ final class OwnerMonitor implements Sweep.Owners {
         List.copyOf(outage.kept.keySet()).forEach(id -> outage.back(id, now));
       }
     }
-    if (reason == Event.DownReason.LEFT || reason == Event.DownReason.OTHER_CLUSTER) {
-      isolation.removeLost(owner.actor);
-    }
+    isolation.onDown(owner.actor, reason);
     owner.identity = member;
     owner.isSuspected = false;
   }
@@ -347,7 +358,13 @@ final class OwnerMonitor implements Sweep.Owners {
   boolean isProbeable(ActorId actor, String instance) {
     Owner owner = owners.get(actor);
     return HealthEntry.canCarry(instance)
+        && (!instance.equals(HOST) || (owner != null && owner.identity != null))
         && directory.isProbeable(actor, instance, owner != null && owner.isOnLoopback());
+  }
+
+  /// Requires that the owner's host [is probeable][#isProbeable].
+  NodeAddress addressOf(ActorId actor) {
+    return Objects.requireNonNull(Objects.requireNonNull(owners.get(actor)).identity).address();
   }
 
   boolean isServing() {
@@ -388,6 +405,7 @@ final class OwnerMonitor implements Sweep.Owners {
                     && !directory.isOwner(actor)
                     && !pending.contains(actor)
                     && !localProber.isTesting(actor)
+                    && !fallback.tests.owners().contains(actor)
                     && !prober.owners().contains(actor));
     Predicate<Moment> isExpired = at -> now.isAfter(at.plus(REQUEST_WAIT));
     for (Owner owner : owners.values()) {
@@ -403,6 +421,7 @@ final class OwnerMonitor implements Sweep.Owners {
   /// Revisits the owners whose instances are being probed.
   void markProbedOutdated() {
     outdated.addAll(prober.owners());
+    outdated.addAll(fallback.tests.owners());
     outdated.addAll(remotelyProbed);
   }
 
@@ -436,6 +455,9 @@ final class OwnerMonitor implements Sweep.Owners {
         && (log == null || !log.announcesRestart())) {
       owner.restart.clear(); // the restart was too fast for this node to notice
     }
+    if (outage == null) {
+      dropHostsReplacedBy(owner);
+    }
     Set<String> remote = directory.remotelyProbed(owner.actor);
     List<ActorId> probers =
         outage == null && remote.isEmpty() ? List.of() : ring.probersOf(owner.actor);
@@ -448,19 +470,7 @@ final class OwnerMonitor implements Sweep.Owners {
       judgeUnsupervised(owner, outage, probers, verdicts, now);
     }
     judgeRemotelyProbed(owner, remote, probers, verdicts, now);
-    boolean isProber = probers.contains(self);
-    prober.assign(
-        owner.actor,
-        new PeerProber.Assignment(
-            isProber ? instancesToProbe(owner, remote, isDown) : Collections.emptySet(),
-            isProber && outage != null && !outage.isEnding && !isExpired(outage, now)
-                ? outage.dropped
-                : Collections.emptySet(),
-            owner.isSuspected && owner.hasAnnounced && !isDown ? owner.identity : null,
-            supervisionOf(owner, isDown, now),
-            id -> outage == null || outage.acceptsOpenPort(id, owner.restart, now),
-            owner.isOnLoopback()),
-        now);
+    assignProbes(owner, remote, probers, isDown, now);
     judgeFromHere(owner, isDown, verdicts, now);
     applySweep(owner, isDown, verdicts, now);
     setMember(remotelyProbed, owner.actor, !remote.isEmpty());
@@ -470,6 +480,47 @@ final class OwnerMonitor implements Sweep.Owners {
         outage != null
             && (!outage.kept.isEmpty() || (!isSelf && (!isDown || outage.returnedAt != null))));
     publish(owner, isDown, verdicts, now);
+  }
+
+  /// A node of another name at the same gossip address is another host, which would pass the test of the old one.
+  private void dropHostsReplacedBy(Owner successor) {
+    if (successor.identity == null || !directory.isOwner(successor.actor)) {
+      return;
+    }
+    for (ActorId actor : pending) {
+      Owner each = Objects.requireNonNull(owners.get(actor));
+      if (each.outage != null
+          && each.identity != null
+          && each.identity.address().equals(successor.identity.address())
+          && each.outage.kept.containsKey(HOST)) {
+        each.outage.drop(HOST);
+        outdated.add(actor);
+      }
+    }
+  }
+
+  private void assignProbes(
+      Owner owner, Set<String> remote, List<ActorId> probers, boolean isDown, Moment now) {
+    Outage outage = owner.outage;
+    boolean isProber = probers.contains(self);
+    var assignment =
+        new PeerProber.Assignment(
+            isProber ? instancesToProbe(owner, remote, isDown) : Collections.emptySet(),
+            isProber && outage != null && !outage.isEnding && !isExpired(outage, now)
+                ? outage.dropped
+                : Collections.emptySet(),
+            owner.isSuspected && owner.hasAnnounced && !isDown ? owner.identity : null,
+            supervisionOf(owner, isDown, now),
+            id -> outage == null || outage.acceptsOpenPort(id, owner.restart, now),
+            owner.isOnLoopback());
+    prober.assign(owner.actor, assignment, now);
+
+    Set<String> unreported =
+        isProber || outage == null || owner.actor.equals(self)
+            ? Collections.emptySet()
+            : fallback.unreported(owner.actor, outage, probers, now);
+    unreported.removeIf(id -> !isProbeable(owner.actor, id));
+    fallback.assign(owner.actor, unreported, assignment, now);
   }
 
   private Set<String> instancesToProbe(Owner owner, Set<String> remote, boolean isDown) {
@@ -512,14 +563,14 @@ final class OwnerMonitor implements Sweep.Owners {
     if (!localProber.isTesting(actor)) {
       return;
     }
-    var tested = new LinkedHashSet<String>();
-    for (String id : directory.instancesOf(actor)) {
-      if ((verdicts.containsKey(id) ? verdicts.get(id) == Verdict.UNSUPERVISED : !isDown)
-          && directory.isPassing(actor, id)
-          && isProbeable(actor, id)) {
-        tested.add(id);
-      }
-    }
+    List<String> usable =
+        directory.instancesOf(actor).stream()
+            .filter(
+                id -> verdicts.containsKey(id) ? verdicts.get(id) == Verdict.UNSUPERVISED : !isDown)
+            .filter(id -> directory.isPassing(actor, id))
+            .toList();
+    var tested = new LinkedHashSet<>(usable);
+    tested.removeIf(id -> !isProbeable(actor, id));
     // An instance that is only left out returns with a prober's next confirmation.
     boolean isAnyUnconfirmed =
         tested.isEmpty()
@@ -536,6 +587,11 @@ final class OwnerMonitor implements Sweep.Owners {
     tested.stream()
         .filter(id -> localProber.isUnreachable(actor, id))
         .forEach(id -> verdicts.put(id, Verdict.UNREACHABLE_FROM_HERE));
+    if (verdicts.get(HOST) == Verdict.UNREACHABLE_FROM_HERE) {
+      usable.stream()
+          .filter(id -> !tested.contains(id) && directory.followsHost(actor, id))
+          .forEach(id -> verdicts.put(id, Verdict.UNREACHABLE_FROM_HERE));
+    }
   }
 
   /// Leaves out the instances of an owner that a sweep has found unreachable, or keeps them as the last
@@ -672,6 +728,8 @@ final class OwnerMonitor implements Sweep.Owners {
                     && log.isPresenceRecent(Outage.UNBACKED_MAX, now)
                     && log.isPresenceRecent(now.since(outage.since).plus(Outage.GRACE), now)
                     && isNewerThan(log.presence(), owner.identity)));
+    Evidence onHost =
+        isProbing ? fallback.evidenceOnHost(actor, outage, probers, now) : Evidence.INCOMPLETE;
     outage.kept.keySet().retainAll(affected);
     for (String id : affected) {
       if (!directory.isPassing(actor, id)) {
@@ -682,13 +740,24 @@ final class OwnerMonitor implements Sweep.Owners {
       if (isDeregistered) {
         outage.drop(id);
       }
-      Evidence evidence =
-          isProbing ? Evidence.of(actor, id, probers, ring, gossip, now) : Evidence.INCOMPLETE;
+      boolean followsHost = directory.followsHost(actor, id);
+      Evidence evidence;
+      if (!isProbing) {
+        evidence = Evidence.INCOMPLETE;
+      } else if (followsHost) {
+        // An instance with a port may still be confirmed although its host's gossip port is
+        // blocked.
+        boolean isDecisive = onHost == Evidence.CONFIRMED || !isProbeable(actor, id);
+        evidence =
+            fallback.evidenceOn(actor, id, probers, isDecisive ? onHost : Evidence.INCOMPLETE, now);
+      } else {
+        evidence = Evidence.of(actor, id, probers, ring, gossip, now);
+      }
       boolean mayOutliveOwner =
           isSelf
               || (!isExpired(outage, now)
                   && directory.mayOutliveOwner(actor, id)
-                  && (evidence == Evidence.CONFIRMED || isProbeable(actor, id)));
+                  && (evidence == Evidence.CONFIRMED || followsHost || isProbeable(actor, id)));
       if (isCutOff && isDown && !(outage.isWitnessed && probers.contains(self))) {
         outage.awaitConfirmation(id, now); // this node has just started, and has no evidence yet
       }

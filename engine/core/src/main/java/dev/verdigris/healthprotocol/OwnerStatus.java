@@ -43,6 +43,14 @@ public record OwnerStatus(Agent agent, Map<String, Verdict> exceptions) {
             : Collections.unmodifiableMap(new LinkedHashMap<>(exceptions));
   }
 
+  /// Returns this status without the verdict on the [host itself][InstanceDirectory#HOST].
+  public OwnerStatus withoutHost() {
+    var instances = new LinkedHashMap<>(exceptions);
+    return instances.remove(InstanceDirectory.HOST) == null
+        ? this
+        : new OwnerStatus(agent, instances);
+  }
+
   public Verdict verdictOf(String instance) {
     return exceptions.getOrDefault(
         instance, agent == Agent.UP ? Verdict.SUPERVISED : Verdict.DROPPED);

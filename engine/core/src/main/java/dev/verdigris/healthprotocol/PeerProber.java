@@ -10,6 +10,8 @@ import dev.verdigris.protocol.Identity;
 import dev.verdigris.time.Moment;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -149,7 +151,8 @@ final class PeerProber {
   private final Map<ActorId, Duty> duties = new LinkedHashMap<>();
   private final ArrayDeque<Target> queue = new ArrayDeque<>();
   private int targetCount;
-  private int checksRunning;
+  private final Set<HealthEffect.RunCheck> running =
+      Collections.newSetFromMap(new IdentityHashMap<>());
 
   /// @param plans returns how to test an instance of an owner
   /// @param onFinding receives each finding that has changed
@@ -288,7 +291,7 @@ final class PeerProber {
     Assignment assignment = target.duty.assignment;
     boolean mayHang =
         target.duty.isOwnerSilent() && assignment.supervision() != Supervision.RESTARTING;
-    for (int i = 0; i < target.checks.size() && checksRunning < CHECKS_RUNNING_MAX; i++) {
+    for (int i = 0; i < target.checks.size() && running.size() < CHECKS_RUNNING_MAX; i++) {
       CheckRun check = target.checks.get(i);
       if (check.isDue(mayHang, now)) {
         var run =
@@ -299,15 +302,18 @@ final class PeerProber {
                 check.needsThoroughRun(mayHang, now),
                 assignment.isOwnerOnLoopback());
         check.start(run);
-        checksRunning++;
+        running.add(run);
         out.accept(run);
       }
     }
   }
 
+  boolean hasStarted(HealthEffect.RunCheck run) {
+    return running.contains(run);
+  }
+
   void onCheckRun(HealthEffect.RunCheck run, Outcome outcome, Moment now) {
-    check(checksRunning > 0, "only a check that was started has an outcome");
-    checksRunning--;
+    check(running.remove(run), "only a check that was started has an outcome");
     Target target = find(run.owner(), run.instance());
     if (target != null) {
       boolean isSupervised = target.duty.assignment.supervision() == Supervision.ACTIVE;

@@ -77,18 +77,23 @@ public record NodeAddress(long high, long low, int port) implements Comparable<N
   /// Returns `a.b.c.d:port`, or `[x:x:x:x:x:x:x:x]:port` without zero compression.
   @Override
   public String toString() {
+    return (isIpv4() ? ipText() : "[" + ipText() + "]") + ":" + port;
+  }
+
+  /// Returns the IP address alone. An IPv6 address has all eight groups.
+  public String ipText() {
     byte[] ip = ip();
     var text = new StringBuilder();
     if (ip.length == 4) {
       for (int i = 0; i < 4; i++) {
         text.append(i == 0 ? "" : ".").append(ip[i] & 0xff);
       }
-      return text.append(':').append(port).toString();
+      return text.toString();
     }
     for (int i = 0; i < 16; i += 2) {
       int group = (ip[i] & 0xff) << 8 | ip[i + 1] & 0xff;
-      text.append(i == 0 ? "[" : ":").append(Integer.toHexString(group));
+      text.append(i == 0 ? "" : ":").append(Integer.toHexString(group));
     }
-    return text.append("]:").append(port).toString();
+    return text.toString();
   }
 }

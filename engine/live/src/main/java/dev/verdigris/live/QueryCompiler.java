@@ -162,7 +162,7 @@ final class QueryCompiler implements Authorizer {
       requireUnprotected(name);
       // The query may spell the name in a different case than the schema.
       String table =
-          Stream.of(SqlNames.CONFLICTS, SqlNames.DISCARDED, SqlNames.DOWN_NODES)
+          Stream.of(SqlNames.CONFLICTS, SqlNames.DISCARDED, SqlNames.DOWN_NODES, SqlNames.HOSTS)
               .filter(name::equalsIgnoreCase)
               .findFirst()
               .orElse(null);

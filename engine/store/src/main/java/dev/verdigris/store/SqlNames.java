@@ -1,6 +1,7 @@
 package dev.verdigris.store;
 
 import dev.verdigris.crr.tables.Names;
+import dev.verdigris.crr.tables.TableSql;
 
 /// For code that inspects the schema of a store or generates SQL for it: identifies the internal
 /// objects, and quotes names and strings.
@@ -15,7 +16,18 @@ public final class SqlNames {
   /// can read it although it is not replicated.
   public static final String DOWN_NODES = "__vg_down_nodes";
 
+  /// The built-in view of the cluster's hosts.
+  public static final String HOSTS_VIEW = "verdigris_hosts";
+
+  /// The local table behind [#HOSTS_VIEW]. Reading it needs a grant for that view.
+  public static final String HOSTS = "__vg_hosts";
+
   private SqlNames() {}
+
+  /// Returns a query for one key column of the deleted rows whose tombstones a replicated table still has.
+  public static String selectDeletedKeys(String table, String keyColumn) {
+    return TableSql.selectDeletedKeys(table, keyColumn);
+  }
 
   /// Returns whether a table, view, index or trigger name is reserved for the store.
   public static boolean isInternal(String name) {

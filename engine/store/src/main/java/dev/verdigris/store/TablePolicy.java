@@ -23,6 +23,9 @@ public record TablePolicy(String user, Predicate<String> mayRead, Predicate<Stri
 
   /// Returns whether a client with these grants may read a table, which may be an internal one.
   public static boolean mayRead(String table, Predicate<String> grants) {
+    if (table.equals(SqlNames.HOSTS)) {
+      return grants.test(SqlNames.HOSTS_VIEW);
+    }
     return table.equals(SqlNames.DOWN_NODES)
         || grants.test(SqlNames.isInternal(table) ? ALL_TABLES : table);
   }

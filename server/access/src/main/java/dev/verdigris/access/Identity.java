@@ -48,6 +48,9 @@ public record Identity(
           "discovery_detail_exports",
           "discovery_interests");
 
+  /// Shows every node, so a policy must allow that.
+  private static final String HOSTS_VIEW = "verdigris_hosts";
+
   /// Stands for the objects that expose the rows of every table.
   private static final String ALL_TABLES = "*";
 
@@ -134,6 +137,9 @@ public record Identity(
   }
 
   private boolean isHiddenByPolicy(String table) {
+    if (policy != null && table.equalsIgnoreCase(HOSTS_VIEW)) {
+      return !policy.allowsAll(Access.READ, Resource.NODE, "");
+    }
     return policy != null && (table.equals(ALL_TABLES) || DISCOVERY_TABLES.mayRead(table));
   }
 

@@ -3,10 +3,14 @@ package dev.verdigris.discovery;
 import dev.verdigris.admin.AdminRequest;
 import dev.verdigris.admin.AdminRoute;
 import dev.verdigris.component.Component;
+import dev.verdigris.component.HealthProblem;
 import dev.verdigris.discovery.admin.ServiceRequest;
 import dev.verdigris.discovery.frontend.DiscoveryConfig;
 import dev.verdigris.discovery.historyservice.HistoryRequest;
+import dev.verdigris.discovery.hosts.HostView;
 import dev.verdigris.discovery.registry.RegistryException;
+import dev.verdigris.discovery.runtime.BugReporter;
+import dev.verdigris.discovery.runtime.HostsSetup;
 import dev.verdigris.discovery.tables.CatalogRows;
 import dev.verdigris.discovery.tables.CatalogTables;
 import dev.verdigris.node.runtime.NodeContext;
@@ -18,14 +22,18 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/// The component of a node without `[discovery]`. If the node had discovery in an earlier run, this
-/// withdraws its rows: the node is alive, so peers would serve them although nothing checks them.
+/// The component of a node without `[discovery]`, whose view of the hosts follows the membership.
+///
+/// If the node had discovery in an earlier run, this withdraws its rows: the node is alive, so peers would serve them although nothing checks them.
 final class DisabledDiscovery implements Component<DiscoveryConfig> {
   private static final System.Logger LOG = Component.logger(DisabledDiscovery.class);
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   private final NodeContext node;
+  private final BugReporter bugs = new BugReporter();
+  private volatile @Nullable HostView hosts;
 
   DisabledDiscovery(NodeContext node) {
     this.node = node;
@@ -38,7 +46,13 @@ final class DisabledDiscovery implements Component<DiscoveryConfig> {
   }
 
   @Override
+  public StartPhase startPhase() {
+    return StartPhase.LOOKUPS;
+  }
+
+  @Override
   public void start() {
+    hosts = HostsSetup.followMembership(node, registrationFile(node), bugs);
     if (Files.exists(registrationFile(node))) {
       node.store().defineBuiltInView(CatalogTables.INSTANCES_VIEW, null);
       node.catchUp().whenReady(this::withdraw);
@@ -91,5 +105,21 @@ final class DisabledDiscovery implements Component<DiscoveryConfig> {
   }
 
   @Override
-  public void stop() {}
+  public boolean isReady() {
+    HostView current = hosts;
+    return current != null && current.isStored();
+  }
+
+  @Override
+  public List<HealthProblem> healthProblems() {
+    return bugs.problems();
+  }
+
+  @Override
+  public void stop() {
+    HostView current = hosts;
+    if (current != null) {
+      current.close();
+    }
+  }
 }

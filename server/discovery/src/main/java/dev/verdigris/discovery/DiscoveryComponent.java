@@ -25,6 +25,7 @@ import dev.verdigris.discovery.registry.RegistryCounters;
 import dev.verdigris.discovery.registry.RegistrySettings;
 import dev.verdigris.discovery.runtime.BugReporter;
 import dev.verdigris.discovery.runtime.DefinitionFiles;
+import dev.verdigris.discovery.runtime.HostsSetup;
 import dev.verdigris.discovery.runtime.RegistryService;
 import dev.verdigris.discovery.tables.CatalogTables;
 import dev.verdigris.memory.MemoryAccount;
@@ -214,6 +215,7 @@ final class DiscoveryComponent implements Component<DiscoveryConfig> {
     try {
       started.add("catalog memory", memory);
       node.store().defineBuiltInView(CatalogTables.INSTANCES_VIEW, CatalogTables.INSTANCES_SELECT);
+      HostsSetup.define(node);
       started.add("service registry", registry).start();
       node.setMemberNames(registry.health().names());
       started
@@ -354,7 +356,7 @@ final class DiscoveryComponent implements Component<DiscoveryConfig> {
 
   @Override
   public boolean isReady() {
-    return catalog.isReady();
+    return catalog.isReady() && registry.hosts().isStored();
   }
 
   @Override

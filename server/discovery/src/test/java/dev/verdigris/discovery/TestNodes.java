@@ -149,7 +149,9 @@ final class TestNodes implements AutoCloseable {
                   resources.add("discovery", started::stop);
                   component = started;
                 } else {
-                  new DisabledDiscovery(node).start();
+                  var disabled = new DisabledDiscovery(node);
+                  disabled.start();
+                  resources.add("discovery", disabled::stop);
                 }
               });
       return this;

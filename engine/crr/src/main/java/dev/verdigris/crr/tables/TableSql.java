@@ -39,6 +39,12 @@ public final class TableSql {
     this.table = table;
   }
 
+  /// Returns a query for one key column of a table's tombstones.
+  public static String selectDeletedKeys(String table, String keyColumn) {
+    return "SELECT %s FROM %s WHERE %s %% 2 = 0"
+        .formatted(quoted(keyColumn), quoted(Names.clockOf(table)), CAUSAL_LENGTH);
+  }
+
   public String createClock() {
     return "CREATE TABLE "
         + quoted(table.clock())

@@ -351,6 +351,14 @@ public final class CatalogEditor {
     return this;
   }
 
+  /// Returns the names of the nodes that this edit has changed, or whose own checks it has.
+  public List<String> changedNodes() {
+    return outdated.entrySet().stream()
+        .filter(each -> each.getValue().contains(NODE_ITSELF))
+        .map(each -> each.getKey().name)
+        .toList();
+  }
+
   /// Returns the node that is stored under a name.
   public @Nullable Node node(String name) {
     NodeEntry entry = entries.get(name);

@@ -35,4 +35,10 @@ public final class LatencyTiers {
     }
     return tier;
   }
+
+  /// Returns whether a round-trip time is in a tier, or less than about 25 % outside it. A node that keeps
+  /// its tier for that long does not move back and forth with jitter.
+  public static boolean isNear(long nanos, int tier) {
+    return of(nanos - nanos / 5) <= tier && tier <= of(nanos + nanos / 3);
+  }
 }

@@ -3,11 +3,13 @@ package dev.verdigris.discovery.environment;
 import dev.verdigris.discovery.tables.CatalogKey;
 import dev.verdigris.discovery.tables.CatalogRows;
 import dev.verdigris.sqlite.Connection;
+import dev.verdigris.store.LocalTable;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Map;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The node's database and its file of registrations.
@@ -42,6 +44,9 @@ public interface CatalogStore {
   /// Opens a read connection, which the caller closes.
   Connection openReader();
 
+  /// Runs a query on a shared read connection, for a caller that rarely reads.
+  <T> T read(Function<CatalogRows, T> query);
+
   /// Opens the database that stores this node's registrations, which the caller closes.
   Connection openRegistrations() throws IOException;
 
@@ -55,8 +60,8 @@ public interface CatalogStore {
   /// [dev.verdigris.store.StoreException] if the writer is busy for longer than `timeout`.
   <T> CompletableFuture<T> write(Duration timeout, Transaction<T> transaction);
 
-  /// Does the same as [#write] for the local table of failed nodes and unreachable instances.
-  CompletableFuture<Boolean> replaceDownNodes(Map<String, Long> sinceMillis);
+  /// Does the same as [#write] for all rows of a local table.
+  CompletableFuture<Boolean> replaceLocalRows(LocalTable table, List<List<@Nullable Object>> rows);
 
   /// @param wake called on any thread when [Changes#take] has more to return
   /// @throws IOException if the node cannot follow the tables now

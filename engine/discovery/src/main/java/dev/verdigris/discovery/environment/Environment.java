@@ -52,6 +52,11 @@ public interface Environment {
   /// Returns all known members, including those that are down.
   List<MemberView> members();
 
+  /// Returns one member for each other host, without those that were removed or replaced.
+  default List<MemberView> hosts() {
+    return MemberView.withoutReplaced(members(), gossipAddress());
+  }
+
   /// Returns the local health score of the membership protocol, from 0 (healthy) to 8.
   int localHealthScore();
 

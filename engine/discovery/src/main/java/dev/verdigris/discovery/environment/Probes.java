@@ -3,6 +3,7 @@ package dev.verdigris.discovery.environment;
 import dev.verdigris.discovery.definition.Probe;
 import dev.verdigris.discovery.model.ProbeResult;
 import dev.verdigris.healthprotocol.ProbePlan;
+import dev.verdigris.model.NodeAddress;
 import java.util.function.Consumer;
 
 /// Tests instances. Results arrive on any thread, and their consumers must not block.
@@ -20,6 +21,10 @@ public interface Probes {
   /// Reports within [dev.verdigris.healthprotocol.HealthProtocol#PROBE_TIMEOUT] whether a port of another
   /// node's instance accepts a connection. Where possible, the application never sees it.
   void testPort(String host, int port, boolean isOwnerOnLoopback, Consumer<Boolean> onResult);
+
+  /// Does the same as [#testPort] for a member's gossip port. A refused connection counts too, because it shows
+  /// that the host's kernel runs.
+  void testHost(NodeAddress gossip, Consumer<Boolean> onResult);
 
   /// Runs a check of another node's instance once, and discards the response. It connects only to
   /// `address`, whatever host the probe names. A TCP check without TLS passes only if the application

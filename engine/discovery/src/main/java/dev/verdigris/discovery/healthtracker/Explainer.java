@@ -10,6 +10,7 @@ import dev.verdigris.discovery.model.Service;
 import dev.verdigris.discovery.model.Status;
 import dev.verdigris.healthprotocol.HealthEntry.Finding;
 import dev.verdigris.healthprotocol.HealthProtocol;
+import dev.verdigris.healthprotocol.InstanceDirectory;
 import dev.verdigris.healthprotocol.OwnerStatus;
 import dev.verdigris.healthprotocol.ProbePlan;
 import dev.verdigris.model.ActorId;
@@ -149,7 +150,11 @@ record Explainer(
 
   private String peerEvidence(ActorId owner, String id) {
     ProbePlan plan = directory.planOf(owner, id);
-    if (plan.isComplete() && plan.checks().isEmpty()) {
+    if (directory.followsHost(owner, id)) {
+      return protocol.reportsOn(owner, id).isEmpty()
+          ? "its host responds"
+          : "peers find its port open";
+    } else if (plan.isComplete() && plan.checks().isEmpty()) {
       return "peers find its port open, and have no check to run";
     } else if (plan.isComplete() && hasFinding(owner, id, Finding.PASSING)) {
       return "peers still pass its checks";
@@ -184,7 +189,15 @@ record Explainer(
       return "its agent has started, but has not checked it yet";
     } else if (!service.mayOutliveOwner()) {
       return outage(owner) + ", and its keep_unsupervised is neither true nor port";
-    } else if (!protocol.isProbeable(owner, id)) {
+    } else if (directory.followsHost(owner, id)
+        && !protocol.hasOutageExpired(owner, now)
+        && protocol.reportsOn(owner, id).isEmpty()) {
+      return outage(owner)
+          + (protocol.statusOf(owner).verdictOf(InstanceDirectory.HOST)
+                  == OwnerStatus.Verdict.UNSUPERVISED
+              ? ", and its port is closed or does not respond"
+              : ", and its host does not respond");
+    } else if (!directory.followsHost(owner, id) && !protocol.isProbeable(owner, id)) {
       return outage(owner)
           + (service.port() == 0
               ? ", and it has no port for peers to test"

@@ -55,7 +55,7 @@ public record Failures(
         boolean staysOut =
             each.status() == Status.CRITICAL
                 && (earlierRows.containsKey(key) || earlierRows.containsKey(name));
-        if (each.isUnreachable() || staysOut) {
+        if ((each.isUnreachable() || staysOut) && !each.isFromSql()) {
           rows.put(key, earlierRows.getOrDefault(key, now));
         }
       }

@@ -5,9 +5,12 @@ import dev.verdigris.discovery.catalog.MemoryCatalog;
 import dev.verdigris.discovery.catalog.Ranking;
 import dev.verdigris.discovery.environment.Environment;
 import dev.verdigris.discovery.environment.TaskQueue.Timer;
+import dev.verdigris.discovery.hosts.CatalogHost;
+import dev.verdigris.discovery.hosts.HostView;
 import dev.verdigris.discovery.model.Check;
 import dev.verdigris.discovery.model.Instance;
 import dev.verdigris.discovery.model.NodeLiveness;
+import dev.verdigris.discovery.model.NodeView;
 import dev.verdigris.discovery.model.Status;
 import dev.verdigris.healthprotocol.HealthEffect;
 import dev.verdigris.healthprotocol.HealthEntry.Change;
@@ -17,6 +20,7 @@ import dev.verdigris.healthprotocol.HealthEntry.DeregistrationRequest;
 import dev.verdigris.healthprotocol.HealthEntry.Maintenance;
 import dev.verdigris.healthprotocol.HealthPacket;
 import dev.verdigris.healthprotocol.HealthProtocol;
+import dev.verdigris.healthprotocol.InstanceDirectory;
 import dev.verdigris.healthprotocol.OwnerStatus;
 import dev.verdigris.healthprotocol.ProbePlan;
 import dev.verdigris.memory.MemoryAccount;
@@ -63,6 +67,7 @@ public final class HealthTracker implements AutoCloseable {
 
   private final Environment node;
   private final MemoryCatalog catalog;
+  private final HostView hosts;
   private final Runnable onFailuresChanged;
   private final Consumer<DeregistrationRequest> onDeregistrationRequest;
   private final MemoryAccount logMemory = MemoryPlan.PROCESS.open(MemoryUse.HEALTH_LOGS);
@@ -79,6 +84,9 @@ public final class HealthTracker implements AutoCloseable {
   /// The nodes whose status is not [OwnerStatus#UP].
   private final Set<String> degraded = new HashSet<>();
 
+  /// The nodes whose state is passed to [#hosts] after this step.
+  private final Set<String> changedHosts = new HashSet<>();
+
   private HealthProtocol.Settings settings;
   private @Nullable HealthProtocol protocol;
   private boolean isSummaryScheduled;
@@ -89,12 +97,14 @@ public final class HealthTracker implements AutoCloseable {
   public HealthTracker(
       Environment node,
       MemoryCatalog catalog,
+      HostView hosts,
       Duration unsupervisedMax,
       Runnable onFailuresChanged,
       Consumer<DeregistrationRequest> onDeregistrationRequest) {
     this.onDeregistrationRequest = onDeregistrationRequest;
     this.node = node;
     this.catalog = catalog;
+    this.hosts = hosts;
     this.onFailuresChanged = onFailuresChanged;
     settings = new HealthProtocol.Settings(unsupervisedMax, false, false);
     trimmedAt = node.now();
@@ -168,14 +178,35 @@ public final class HealthTracker implements AutoCloseable {
       trimmedAt = now;
       logMemory.set(protocol.trimLogs(Math.max(0, logMemory.bytes() + logMemory.availableBytes())));
     }
+    changedHosts.addAll(thread.editor().changedNodes());
+    thread.afterStep(this::publishHosts);
     thread.afterStep(this::scheduleSummary);
     return next;
+  }
+
+  private void publishHosts() {
+    for (String name : changedHosts) {
+      NodeView view = catalog.node(name);
+      ActorId owner = directory.ownerOf(name);
+      OwnerStatus status = owner == null ? OwnerStatus.UP : protocol().statusOf(owner);
+      hosts.put(
+          name,
+          view == null || !view.name().equals(name)
+              ? null
+              : CatalogHost.of(
+                  view, owner, status.verdictOf(InstanceDirectory.HOST), hasLeft(name)));
+    }
+    changedHosts.clear();
   }
 
   private void perform(HealthEffect effect) {
     switch (effect) {
       case HealthEffect.Send(var to, var packet) -> node.sendHealth(to, packet);
       case HealthEffect.TestPort test -> testPorts(test);
+      case HealthEffect.TestHost(var test, var address) -> {
+        probes.increment();
+        node.probes().testHost(address, resultOf(test));
+      }
       case HealthEffect.RunCheck run -> runCheck(run);
       case HealthEffect.Announced(var owner, var change) ->
           directory
@@ -214,13 +245,12 @@ public final class HealthTracker implements AutoCloseable {
     }
     for (int port : tests.ports()) {
       probes.increment();
-      node.probes()
-          .testPort(
-              tests.address(),
-              port,
-              test.isOwnerOnLoopback(),
-              isOpen -> thread.execute(() -> protocol().onPortTested(test, isOpen, node.now())));
+      node.probes().testPort(tests.address(), port, test.isOwnerOnLoopback(), resultOf(test));
     }
+  }
+
+  private Consumer<Boolean> resultOf(HealthEffect.TestPort test) {
+    return isOpen -> thread.execute(() -> protocol().onPortTested(test, isOpen, node.now()));
   }
 
   private void runCheck(HealthEffect.RunCheck run) {
@@ -236,7 +266,8 @@ public final class HealthTracker implements AutoCloseable {
   }
 
   private void setStatus(String name, OwnerStatus status) {
-    thread.editor().setOwnerStatus(name, status);
+    changedHosts.add(name);
+    thread.editor().setOwnerStatus(name, status.withoutHost());
     var _ = status.equals(OwnerStatus.UP) ? degraded.remove(name) : degraded.add(name);
   }
 
@@ -307,6 +338,7 @@ public final class HealthTracker implements AutoCloseable {
           configure(settings.unsupervisedMax(), true, settings.distrustsSelf());
           summarize(storedDownRows);
         });
+    hosts.onCatalogServed();
   }
 
   public void setUnsupervisedMax(Duration duration) {

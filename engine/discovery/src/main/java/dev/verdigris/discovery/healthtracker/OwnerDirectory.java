@@ -12,8 +12,10 @@ import dev.verdigris.healthprotocol.HealthPacket;
 import dev.verdigris.healthprotocol.InstanceDirectory;
 import dev.verdigris.healthprotocol.ProbePlan;
 import dev.verdigris.model.ActorId;
+import java.util.AbstractSet;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +23,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Relates the catalog, which knows nodes by name, to the health protocol, which knows actors. It
@@ -93,10 +96,12 @@ final class OwnerDirectory implements InstanceDirectory {
       return null;
     }
     boolean isByPort = "port".equals(service.meta().get(Service.KEEP_UNSUPERVISED_KEY));
-    List<Check> checks =
-        isByPort || editor.get().isFromSql(nameOf(owner), instance)
-            ? List.of()
-            : editor.get().checksOf(nameOf(owner), instance);
+    if (editor.get().isFromSql(nameOf(owner), instance)) {
+      return isByPort
+          ? PeerTests.of(service, address, List.of())
+          : PeerTests.ofRow(service, address);
+    }
+    List<Check> checks = isByPort ? List.of() : editor.get().checksOf(nameOf(owner), instance);
     var key = new InstanceKey(owner, instance);
     CachedTests cached = cachedTests.get(key);
     if (cached == null
@@ -128,7 +133,32 @@ final class OwnerDirectory implements InstanceDirectory {
 
   @Override
   public Set<String> instancesOf(ActorId owner) {
-    return isOwner(owner) ? editor.get().instanceIdsOf(nameOf(owner)) : Set.of();
+    return isOwner(owner) ? withHost(editor.get().instanceIdsOf(nameOf(owner))) : Set.of();
+  }
+
+  /// Returns a view, because the protocol asks for the instances of an owner many times per second.
+  private static Set<String> withHost(Set<String> ids) {
+    return new AbstractSet<>() {
+      @Override
+      public boolean contains(Object id) {
+        return HOST.equals(id) || ids.contains(id);
+      }
+
+      @Override
+      public Iterator<String> iterator() {
+        return Stream.concat(Stream.of(HOST), ids.stream()).iterator();
+      }
+
+      @Override
+      public int size() {
+        return 1 + ids.size();
+      }
+    };
+  }
+
+  @Override
+  public boolean followsHost(ActorId owner, String instance) {
+    return instance.equals(HOST) || editor.get().isFromSql(nameOf(owner), instance);
   }
 
   @Override
@@ -153,10 +183,12 @@ final class OwnerDirectory implements InstanceDirectory {
     return isOwner(owner) ? editor.get().remotelyProbed(nameOf(owner)) : Set.of();
   }
 
+  /// A host is judged even while its node's checks fail, so that its state is known when they pass.
   @Override
   public boolean isPassing(ActorId owner, String instance) {
     return instancesOf(owner).contains(instance)
-        && editor.get().reportedStatus(nameOf(owner), instance) != Status.CRITICAL;
+        && (instance.equals(HOST)
+            || editor.get().reportedStatus(nameOf(owner), instance) != Status.CRITICAL);
   }
 
   @Override
@@ -168,11 +200,14 @@ final class OwnerDirectory implements InstanceDirectory {
   @Override
   public boolean mayOutliveOwner(ActorId owner, String instance) {
     Service service = serviceOf(owner, instance);
-    return service != null && service.mayOutliveOwner();
+    return instance.equals(HOST) || (service != null && service.mayOutliveOwner());
   }
 
   @Override
   public boolean isProbeable(ActorId owner, String instance, boolean isOwnerOnLoopback) {
+    if (instance.equals(HOST)) {
+      return true;
+    }
     Service service = serviceOf(owner, instance);
     String address = service == null ? null : addressOf(owner, service);
     return service != null
@@ -185,6 +220,6 @@ final class OwnerDirectory implements InstanceDirectory {
   @Override
   public ProbePlan planOf(ActorId owner, String instance) {
     PeerTests tests = testsOf(owner, instance);
-    return tests == null ? new ProbePlan(0, List.of(), false) : tests.plan();
+    return tests == null ? new ProbePlan(0, List.of(), instance.equals(HOST)) : tests.plan();
   }
 }

@@ -8,6 +8,7 @@ import dev.verdigris.discovery.model.Service;
 import dev.verdigris.healthprotocol.HealthEffect;
 import dev.verdigris.healthprotocol.ProbePlan;
 import dev.verdigris.healthprotocol.ProbePlan.Outcome;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -17,6 +18,20 @@ import java.util.stream.Stream;
 /// @param address the instance's address or, if it has none, its node's
 /// @param isComplete whether `probes` lacks none of the checks that peers have to pass
 record PeerTests(Service service, String address, List<Probe.Periodic> probes, boolean isComplete) {
+  private static final Probe.Schedule ROW_SCHEDULE =
+      new Probe.Schedule(Duration.ofSeconds(10), Duration.ofSeconds(10));
+
+  /// The row of a query has no check, so peers test it as if it had a TCP check. That also detects a hung host.
+  static PeerTests ofRow(Service service, String address) {
+    return new PeerTests(
+        service,
+        address,
+        service.port() == 0
+            ? List.of()
+            : List.of(new Probe.Tcp(ROW_SCHEDULE, address, service.port(), null)),
+        true);
+  }
+
   static PeerTests of(Service service, String address, List<Check> checks) {
     List<Check> own = checks.stream().filter(each -> !each.isMaintenance()).toList();
     List<Probe.Periodic> probes =

@@ -8,6 +8,7 @@ import dev.verdigris.discovery.environment.Problem;
 import dev.verdigris.discovery.environment.TaskQueue;
 import dev.verdigris.discovery.environment.TaskQueue.Timer;
 import dev.verdigris.discovery.healthtracker.HealthTracker;
+import dev.verdigris.discovery.hosts.HostView;
 import dev.verdigris.discovery.loader.CatalogLoader;
 import dev.verdigris.discovery.loader.MembershipView;
 import dev.verdigris.discovery.loader.SqlServices;
@@ -67,6 +68,7 @@ public final class LocalRegistry implements AutoCloseable {
   private final TaskQueue worker;
   private final TaskQueue syncQueue;
   private final GroupSync fileSync;
+  private final HostView hosts;
   private final HealthTracker health;
   private final CheckMonitor monitor;
   private final DeferredWrites deferred;
@@ -85,9 +87,15 @@ public final class LocalRegistry implements AutoCloseable {
     this.node = node;
     this.catalog = catalog;
     this.settings = settings;
+    this.hosts = new HostView(node, catalog);
     this.health =
         new HealthTracker(
-            node, catalog, settings.unsupervisedMax(), requestFlush, this::onDeregistrationRequest);
+            node,
+            catalog,
+            hosts,
+            settings.unsupervisedMax(),
+            requestFlush,
+            this::onDeregistrationRequest);
     this.deferred =
         new DeferredWrites(
             worker,
@@ -138,6 +146,7 @@ public final class LocalRegistry implements AutoCloseable {
   ///
   /// @throws UncheckedIOException if the file cannot be read
   public void start() {
+    hosts.start();
     health.start();
     worker.run(this::open);
   }
@@ -212,6 +221,10 @@ public final class LocalRegistry implements AutoCloseable {
 
   public HealthTracker health() {
     return health;
+  }
+
+  public HostView hosts() {
+    return hosts;
   }
 
   public MembershipView membership() {
@@ -434,5 +447,6 @@ public final class LocalRegistry implements AutoCloseable {
         });
     loader.close();
     health.close();
+    hosts.close();
   }
 }

@@ -12,6 +12,7 @@ import dev.verdigris.discovery.tables.CatalogKey;
 import dev.verdigris.discovery.tables.CatalogReader;
 import dev.verdigris.discovery.tables.CatalogRows;
 import dev.verdigris.healthprotocol.HealthEntry;
+import dev.verdigris.store.LocalTable;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -140,7 +141,7 @@ final class RowWriter {
             .thenCompose(
                 _ ->
                     hasDownChanged
-                        ? node.store().replaceDownNodes(down)
+                        ? node.store().replaceLocalRows(LocalTable.DOWN_NODES, toRows(down))
                         : CompletableFuture.completedFuture(true))
             .whenComplete(
                 (_, problem) ->
@@ -148,6 +149,12 @@ final class RowWriter {
                         problem == null
                             ? () -> onWritten(plan, down, callers)
                             : () -> onFailed(causeOf(problem), callers)));
+  }
+
+  private static List<List<@Nullable Object>> toRows(Map<String, Long> sinceMillis) {
+    return sinceMillis.entrySet().stream()
+        .map(each -> List.<@Nullable Object>of(each.getKey(), each.getValue()))
+        .toList();
   }
 
   /// Returns the exception with which a stage of a future has failed.

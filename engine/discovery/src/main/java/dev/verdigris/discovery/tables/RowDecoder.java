@@ -152,7 +152,8 @@ public final class RowDecoder {
         : List.of();
   }
 
-  private static Map<String, String> parseMap(String json) {
+  /// Reads a JSON object of strings. Anything else is empty.
+  public static Map<String, String> parseMap(String json) {
     var entries = new HashMap<String, String>();
     if (parse(json) instanceof Map<?, ?> map) {
       map.forEach(

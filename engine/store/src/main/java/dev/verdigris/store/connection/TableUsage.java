@@ -171,6 +171,10 @@ final class TableUsage {
   }
 
   private void resolveName(Connection connection, String name, Set<String> tables) {
+    if (name.equals(SqlNames.HOSTS)) {
+      tables.add(SqlNames.HOSTS_VIEW);
+      return;
+    }
     if (name.equals(SqlNames.DOWN_NODES)) {
       return; // It holds no row data, and the view `discovery_instances` needs it.
     }

@@ -33,11 +33,13 @@ import dev.verdigris.sqlite.Connection;
 import dev.verdigris.store.Commit;
 import dev.verdigris.store.ContentDigest;
 import dev.verdigris.store.LocalResult;
+import dev.verdigris.store.LocalTable;
 import dev.verdigris.store.LocalWork;
 import dev.verdigris.store.RemoteResult;
 import dev.verdigris.store.ReplicaConfig;
 import dev.verdigris.store.SchemaResult;
 import dev.verdigris.store.connection.Connections;
+import dev.verdigris.store.replica.BuiltInObjects;
 import dev.verdigris.store.replica.PendingActionScan;
 import dev.verdigris.store.replica.ReplicaCore;
 import dev.verdigris.time.HybridClock;
@@ -297,6 +299,11 @@ public final class Replica implements AutoCloseable {
   /// before the first write.
   public void disableDiscardRecording() {
     sql().disableDiscardRecording();
+  }
+
+  /// See [Store#replaceLocalRows].
+  public void replaceLocalRows(LocalTable table, List<List<@Nullable Object>> rows) {
+    BuiltInObjects.replaceRows(core(), table, rows);
   }
 
   ReplicaCore core() {

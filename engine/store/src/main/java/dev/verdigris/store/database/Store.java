@@ -39,6 +39,7 @@ import dev.verdigris.store.FeedListener;
 import dev.verdigris.store.Health;
 import dev.verdigris.store.InteractiveTransaction;
 import dev.verdigris.store.LocalResult;
+import dev.verdigris.store.LocalTable;
 import dev.verdigris.store.LocalWork;
 import dev.verdigris.store.QueryWork;
 import dev.verdigris.store.ReaderActivity;
@@ -594,7 +595,7 @@ public final class Store
 
   /// Creates, replaces or drops a local view that the node itself provides, whatever the DDL mode.
   /// Unlike a client's view, it does not prevent the node from joining from a snapshot. It may read
-  /// `SqlNames.DOWN_NODES`, which is created with it.
+  /// the [local tables][LocalTable], which are created with it.
   ///
   /// @param select null to drop the view
   /// @throws IllegalArgumentException if a client's object has that name
@@ -602,11 +603,11 @@ public final class Store
     writer.runLocal(replica -> BuiltInObjects.defineView(replica, name, select));
   }
 
-  /// Replaces the rows of `SqlNames.DOWN_NODES`, and updates the live queries that read them.
+  /// Replaces the rows of a local table, and updates the live queries that read those that differ.
   ///
-  /// @param sinceByName the Unix time in milliseconds at which each node was found to be down
-  public void replaceDownNodes(Map<String, Long> sinceByName) {
-    writer.runLocal(replica -> BuiltInObjects.replaceDownNodes(replica, sinceByName));
+  /// @param rows each value is a `String`, a `Long` or null
+  public void replaceLocalRows(LocalTable table, List<List<@Nullable Object>> rows) {
+    writer.runLocal(replica -> BuiltInObjects.replaceRows(replica, table, rows));
   }
 
   /// Returns which node wrote each cell of a row, or null if this node has no record of the row.

@@ -5,16 +5,16 @@ import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.SqlValue;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.Statement;
+import dev.verdigris.store.LocalTable;
 import dev.verdigris.store.SqlNames;
-import java.util.HashMap;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Maintains the objects that a node defines for itself and does not replicate: built-in views, and
-/// the table of nodes that are down. Confined to the writer thread.
+/// the [local tables][LocalTable] that they read. Confined to the writer thread.
 public final class BuiltInObjects {
   /// Follows `AS` in the definition of a built-in view.
   public static final String VIEW_MARKER = "/* built-in */";
@@ -26,7 +26,7 @@ public final class BuiltInObjects {
   static void createMissingTables(Connection connection) {
     String views = "SELECT 1 FROM sqlite_schema WHERE type = 'view' AND instr(sql, ?1)";
     if (connection.query(views, VIEW_MARKER).exist()) {
-      createDownNodes(connection);
+      createTables(connection);
     }
   }
 
@@ -54,7 +54,7 @@ public final class BuiltInObjects {
     TransactionManager transactions = replica.transactions();
     transactions.inTransaction(
         () -> {
-          createDownNodes(connection);
+          createTables(connection);
           connection.exec("DROP VIEW IF EXISTS " + SqlNames.quoted(name));
           if (wanted != null) {
             connection.exec(wanted);
@@ -63,45 +63,65 @@ public final class BuiltInObjects {
         });
   }
 
-  private static void createDownNodes(Connection connection) {
-    connection.exec(
-        "CREATE TABLE IF NOT EXISTS "
-            + SqlNames.DOWN_NODES
-            + " (name TEXT PRIMARY KEY NOT NULL, since INTEGER NOT NULL) WITHOUT ROWID");
+  private static void createTables(Connection connection) {
+    for (LocalTable table : LocalTable.values()) {
+      connection.exec(table.createSql());
+    }
   }
 
-  /// See `Store.replaceDownNodes`.
-  public static void replaceDownNodes(ReplicaCore replica, Map<String, Long> sinceByName) {
+  /// See `Store.replaceLocalRows`.
+  public static void replaceRows(
+      ReplicaCore replica, LocalTable table, List<List<@Nullable Object>> rows) {
     Connection connection = replica.connection();
     TransactionManager transactions = replica.transactions();
+    var changed = new TreeMap<String, @Nullable List<@Nullable Object>>();
+    rows.forEach(row -> changed.put(String.valueOf(row.getFirst()), row));
     transactions.inTransaction(
         () -> {
-          var stored = new HashMap<String, Long>();
-          connection
-              .query("SELECT name, since FROM " + SqlNames.DOWN_NODES)
-              .forEach(row -> stored.put(row.requireText(0), row.columnLong(1)));
-          var names = new TreeSet<>(stored.keySet());
-          names.addAll(sinceByName.keySet());
-          names.removeIf(name -> Objects.equals(stored.get(name), sinceByName.get(name)));
-          names.forEach(name -> write(connection, name, sinceByName.get(name)));
+          try (Statement stored = connection.prepare("SELECT * FROM " + table.tableName())) {
+            while (stored.step()) {
+              if (!changed.remove(stored.requireText(0), valuesOf(stored))) {
+                changed.putIfAbsent(stored.requireText(0), null);
+              }
+            }
+          }
+          changed.forEach((name, row) -> write(connection, table, name, row));
           transactions.recordLocalRows(
-              names.stream()
+              changed.keySet().stream()
                   .map(name -> PackedKey.pack(List.of(SqlValue.of(name))))
-                  .map(key -> new RowKey(SqlNames.DOWN_NODES, key))
+                  .map(key -> new RowKey(table.tableName(), key))
                   .toList());
         });
   }
 
-  private static void write(Connection connection, String name, @Nullable Long since) {
-    try (Statement statement =
-        connection.prepare(
-            since == null
-                ? "DELETE FROM " + SqlNames.DOWN_NODES + " WHERE name = ?1"
-                : "REPLACE INTO " + SqlNames.DOWN_NODES + " VALUES (?1, ?2)")) {
-      if (since != null) {
-        statement.bindLong(2, since);
+  private static List<@Nullable Object> valuesOf(Statement row) {
+    var values = new ArrayList<@Nullable Object>();
+    for (int i = 0; i < row.columnCount(); i++) {
+      values.add(row.columnObject(i));
+    }
+    return values;
+  }
+
+  /// @param row null to delete it
+  private static void write(
+      Connection connection, LocalTable table, String name, @Nullable List<@Nullable Object> row) {
+    String sql =
+        row == null
+            ? "DELETE FROM " + table.tableName() + " WHERE name = ?"
+            : "REPLACE INTO "
+                + table.tableName()
+                + " VALUES (?"
+                + ", ?".repeat(row.size() - 1)
+                + ")";
+    try (Statement statement = connection.cached(sql)) {
+      statement.bindText(1, name);
+      for (int i = 1; row != null && i < row.size(); i++) {
+        var _ =
+            row.get(i) instanceof Long number
+                ? statement.bindLong(i + 1, number)
+                : statement.bindText(i + 1, (String) row.get(i));
       }
-      statement.bindText(1, name).run();
+      statement.run();
     }
   }
 }

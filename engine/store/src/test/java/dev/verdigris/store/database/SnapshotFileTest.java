@@ -13,6 +13,7 @@ import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.VersionRange;
 import dev.verdigris.sqlite.Statement;
+import dev.verdigris.store.LocalTable;
 import dev.verdigris.store.ReplicaConfig;
 import dev.verdigris.store.SqlNames;
 import dev.verdigris.store.connection.DatabaseFiles;
@@ -20,7 +21,6 @@ import dev.verdigris.store.replica.BuiltInObjects;
 import dev.verdigris.time.HybridClock;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -200,7 +200,7 @@ class SnapshotFileTest {
   private void defineBuiltInView() {
     try (Replica node = open(snapshot, NODE)) {
       BuiltInObjects.defineView(node.core(), "down", "SELECT name FROM " + SqlNames.DOWN_NODES);
-      BuiltInObjects.replaceDownNodes(node.core(), Map.of("web-1", 1L));
+      BuiltInObjects.replaceRows(node.core(), LocalTable.DOWN_NODES, List.of(List.of("web-1", 1L)));
     }
   }
 

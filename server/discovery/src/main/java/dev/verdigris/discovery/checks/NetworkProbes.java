@@ -4,6 +4,7 @@ import dev.verdigris.discovery.definition.Probe;
 import dev.verdigris.discovery.environment.Probes;
 import dev.verdigris.discovery.model.ProbeResult;
 import dev.verdigris.healthprotocol.ProbePlan;
+import dev.verdigris.model.NodeAddress;
 import dev.verdigris.node.lifecycle.NodeStoppingException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -47,7 +48,18 @@ public final class NetworkProbes implements Probes, AutoCloseable {
   @Override
   public void testPort(
       String host, int port, boolean isOwnerOnLoopback, Consumer<Boolean> onResult) {
-    ports.probe(InetSocketAddress.createUnresolved(host, port), isOwnerOnLoopback, onResult);
+    ports.probe(
+        InetSocketAddress.createUnresolved(host, port),
+        isOwnerOnLoopback,
+        result -> onResult.accept(result == PortProber.Result.ACCEPTED));
+  }
+
+  @Override
+  public void testHost(NodeAddress gossip, Consumer<Boolean> onResult) {
+    ports.probe(
+        InetSocketAddress.createUnresolved(gossip.ipText(), gossip.port()),
+        gossip.isLoopback(),
+        result -> onResult.accept(result != PortProber.Result.UNANSWERED));
   }
 
   @Override

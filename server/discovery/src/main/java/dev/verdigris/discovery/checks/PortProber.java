@@ -3,6 +3,7 @@ package dev.verdigris.discovery.checks;
 import dev.verdigris.healthprotocol.HealthProtocol;
 import io.netty.util.NetUtil;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
@@ -21,6 +22,13 @@ final class PortProber {
   /// As many as the protocol starts within one timeout. Only hanging name lookups reach this limit,
   /// at which an attempt is skipped.
   private static final int ATTEMPTS_MAX = 2_048;
+
+  enum Result {
+    ACCEPTED,
+    REFUSED,
+    /// The attempt timed out, a router reported the host as unreachable, or there is no address to try.
+    UNANSWERED
+  }
 
   private final Semaphore slots = new Semaphore(ATTEMPTS_MAX);
 
@@ -55,8 +63,8 @@ final class PortProber {
     }
   }
 
-  /// @param onResult receives whether the connection was accepted, on another thread
-  void probe(InetSocketAddress endpoint, boolean isOwnerOnLoopback, Consumer<Boolean> onResult) {
+  /// @param onResult is called on another thread
+  void probe(InetSocketAddress endpoint, boolean isOwnerOnLoopback, Consumer<Result> onResult) {
     if (slots.tryAcquire()) {
 
       Thread.ofVirtual()
@@ -64,7 +72,7 @@ final class PortProber {
           .start(
               () -> {
                 try {
-                  onResult.accept(connects(endpoint, isOwnerOnLoopback));
+                  onResult.accept(connect(endpoint, isOwnerOnLoopback));
                 } finally {
                   slots.release();
                 }
@@ -85,19 +93,22 @@ final class PortProber {
   }
 
   /// Tries the addresses of a name in order, each for its share of the timeout.
-  private static boolean connects(InetSocketAddress endpoint, boolean isOwnerOnLoopback) {
+  private static Result connect(InetSocketAddress endpoint, boolean isOwnerOnLoopback) {
+    Result failure = Result.UNANSWERED;
     List<InetAddress> addresses = resolve(endpoint.getHostString(), isOwnerOnLoopback);
     for (InetAddress each : addresses) {
       int timeoutMillis = (int) HealthProtocol.PROBE_TIMEOUT.toMillis() / addresses.size();
       try (var socket = new Socket(Proxy.NO_PROXY)) {
         hideFromServer(socket);
         socket.connect(new InetSocketAddress(each, endpoint.getPort()), Math.max(1, timeoutMillis));
-        return true;
+        return Result.ACCEPTED;
+      } catch (ConnectException _) {
+        failure = Result.REFUSED;
       } catch (IOException _) {
         // The next address may work.
       }
     }
-    return false;
+    return failure;
   }
 
   /// Makes Linux delay the last packet of the handshake, and send a reset in its place. The server then

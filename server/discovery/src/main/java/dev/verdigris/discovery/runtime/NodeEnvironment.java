@@ -81,6 +81,11 @@ record NodeEnvironment(
   }
 
   @Override
+  public List<MemberView> hosts() {
+    return onEventLoop(node::hosts);
+  }
+
+  @Override
   public int localHealthScore() {
     return onEventLoop(node::protocolStats).swim().health();
   }

@@ -11,6 +11,7 @@ import dev.verdigris.node.runtime.NodeContext;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.OpenMode;
 import dev.verdigris.store.Deadline;
+import dev.verdigris.store.LocalTable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The [CatalogStore] of a real node. Each write waits on a virtual thread of its own.
@@ -38,6 +40,8 @@ record NodeStore(NodeContext node, Path registrationFile) implements CatalogStor
   /// Further keys wait in the feed, where they are packed and their memory is counted.
   private static final int KEYS_PER_BATCH_MAX = 10_000;
 
+  private static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
+
   @Override
   public Connection openReader() {
     return node.store().openReader();
@@ -46,6 +50,14 @@ record NodeStore(NodeContext node, Path registrationFile) implements CatalogStor
   @Override
   public Follower follow(String sql, ResultListener listener) {
     return QueryFollower.start(node.liveQueries(), sql, listener);
+  }
+
+  @Override
+  public <T> T read(Function<CatalogRows, T> query) {
+    return node.store()
+        .query(
+            Deadline.after(READ_TIMEOUT),
+            session -> query.apply(new CatalogRows(session::prepare)));
   }
 
   @Override
@@ -100,10 +112,11 @@ record NodeStore(NodeContext node, Path registrationFile) implements CatalogStor
   }
 
   @Override
-  public CompletableFuture<Boolean> replaceDownNodes(Map<String, Long> sinceMillis) {
+  public CompletableFuture<Boolean> replaceLocalRows(
+      LocalTable table, List<List<@Nullable Object>> rows) {
     return inBackground(
         () -> {
-          node.store().replaceDownNodes(sinceMillis);
+          node.store().replaceLocalRows(table, rows);
           return true;
         });
   }

@@ -7,6 +7,7 @@ import dev.verdigris.discovery.definition.CheckDefinition;
 import dev.verdigris.discovery.definition.Definitions;
 import dev.verdigris.discovery.definition.ServiceDefinition;
 import dev.verdigris.discovery.healthtracker.HealthTracker;
+import dev.verdigris.discovery.hosts.HostView;
 import dev.verdigris.discovery.loader.MembershipView;
 import dev.verdigris.discovery.loader.SqlServices;
 import dev.verdigris.discovery.model.Check;
@@ -121,6 +122,10 @@ public final class RegistryService implements Registry, AutoCloseable {
 
   public SqlServices sqlServices() {
     return registry.sqlServices();
+  }
+
+  public HostView hosts() {
+    return registry.hosts();
   }
 
   public MembershipView membership() {

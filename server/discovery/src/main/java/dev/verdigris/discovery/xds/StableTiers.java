@@ -37,8 +37,6 @@ final class StableTiers {
 
   private boolean isNear(String node, int tier) {
     long nanos = catalog.roundTripNanos(node);
-    return nanos != Catalog.UNKNOWN_ROUND_TRIP
-        && LatencyTiers.of(nanos - nanos / 5) <= tier
-        && tier <= LatencyTiers.of(nanos + nanos / 3);
+    return nanos != Catalog.UNKNOWN_ROUND_TRIP && LatencyTiers.isNear(nanos, tier);
   }
 }

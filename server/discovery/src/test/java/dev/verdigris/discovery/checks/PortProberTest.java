@@ -2,6 +2,7 @@ package dev.verdigris.discovery.checks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.verdigris.net.ReservedPort;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -42,7 +43,7 @@ class PortProberTest {
   void nameThatResolvesToLoopbackIsProbedOnlyForALocalOwner(boolean isOwnerOnLoopback)
       throws Exception {
     try (var server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      var result = new CompletableFuture<Boolean>();
+      var result = new CompletableFuture<PortProber.Result>();
 
       new PortProber()
           .probe(
@@ -50,7 +51,23 @@ class PortProberTest {
               isOwnerOnLoopback,
               result::complete);
 
-      assertThat(result.get()).isEqualTo(isOwnerOnLoopback);
+      assertThat(result.get())
+          .isEqualTo(isOwnerOnLoopback ? PortProber.Result.ACCEPTED : PortProber.Result.UNANSWERED);
+    }
+  }
+
+  @Test
+  void closedPortOfARunningHostIsRefused() throws Exception {
+    try (var port = ReservedPort.reserve()) {
+      var result = new CompletableFuture<PortProber.Result>();
+
+      new PortProber()
+          .probe(
+              InetSocketAddress.createUnresolved("127.0.0.1", port.number()),
+              true,
+              result::complete);
+
+      assertThat(result.get()).isEqualTo(PortProber.Result.REFUSED);
     }
   }
 
@@ -63,13 +80,13 @@ class PortProberTest {
       server.configureBlocking(false);
       int accepted = 0;
       for (int i = 0; i < 100; i++) {
-        var result = new CompletableFuture<Boolean>();
+        var result = new CompletableFuture<PortProber.Result>();
         new PortProber()
             .probe(
                 InetSocketAddress.createUnresolved("127.0.0.1", server.socket().getLocalPort()),
                 true,
                 result::complete);
-        assertThat(result.get()).isTrue();
+        assertThat(result.get()).isEqualTo(PortProber.Result.ACCEPTED);
         try (SocketChannel client = server.accept()) {
           accepted += client == null ? 0 : 1;
         }

@@ -94,7 +94,12 @@ final class SchemaReader implements Schema {
                 + " ORDER BY name")) {
       while (rows.step()) {
         String name = String.valueOf(rows.columnText(1));
-        if (!SqlNames.isInternal(name) && !shadows.contains(name)) {
+        // Every node has the view of hosts, and migration tools would take it for part of the
+        // schema.
+        boolean isHosts =
+            name.equals(SqlNames.HOSTS_VIEW)
+                && String.valueOf(rows.columnText(3)).endsWith(SqlNames.HOSTS);
+        if (!SqlNames.isInternal(name) && !shadows.contains(name) && !isHosts) {
           items.add(
               new Item(
                   String.valueOf(rows.columnText(0)),
