@@ -543,15 +543,6 @@ public final class Engine implements AutoCloseable {
     return changed;
   }
 
-  /// See [Uniqueness#restorePendingValues].
-  public List<RowKey> restorePendingUniqueValues() {
-    refresh();
-    var changed = new ArrayList<>(uniqueness.restorePendingValues());
-    changed.addAll(expressionFailures.afterMerge(changed));
-    checkViolations.afterMerge(changed);
-    return changed;
-  }
-
   // Remote writes.
 
   /// The result of applying a batch.

@@ -5,6 +5,7 @@ import dev.verdigris.crr.types.Finding;
 import dev.verdigris.crr.types.IncompatibleDatabaseException;
 import dev.verdigris.importer.ImportReport;
 import dev.verdigris.model.ActorId;
+import dev.verdigris.model.SqlValue;
 import dev.verdigris.node.storage.BackupProgress;
 import dev.verdigris.node.storage.BackupRejectedException;
 import dev.verdigris.node.storage.DatabaseFiles;
@@ -18,11 +19,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 /// Replaces a node's database with a snapshot. The caller must ensure that the node is stopped.
 /// Other programs may have the database open.
@@ -45,7 +48,9 @@ public final class Restore {
           RegionTables.REGIONS,
           RegionTables.GATEWAYS);
 
-  private static final Set<String> AGENT_TABLES = Set.of("discovery_services", "discovery_checks");
+  /// The catalog tables whose keys begin with the name of a node.
+  private static final Set<String> AGENT_TABLES =
+      Set.of("discovery_nodes", "discovery_services", "discovery_checks");
 
   /// The spaces of protected records that describe the cluster's certificates. Nodes come first.
   private static final List<String> PKI_SPACES =
@@ -193,6 +198,7 @@ public final class Restore {
       if (isModified) {
         cluster.saveTo(staged);
       }
+      notes.addAll(ShadowNotes.of(SnapshotFile.hiddenSchema(from)));
       new DatabaseReplacer(staging, database, progress).replaceWith(from, notes);
       return new Report(notes);
     } catch (SqliteException e) {
@@ -235,14 +241,14 @@ public final class Restore {
   /// Erases what the nodes have published about themselves, but not the external services.
   private int resetWithoutHosts(Path staged, List<String> spaces) {
     progress.report("resetting the CRDT metadata", 0);
-    var erased = new ArrayList<SnapshotFile.Rows>();
-    String ofAgents = "node IN (SELECT name FROM discovery_nodes WHERE actor != '')";
-    for (String table : CATALOG_TABLES) {
-      if (!table.equals("discovery_nodes")) {
-        erased.add(new SnapshotFile.Rows(table, AGENT_TABLES.contains(table) ? ofAgents : "true"));
-      }
-    }
-    erased.add(new SnapshotFile.Rows("discovery_nodes", "actor != ''"));
+    Map<List<SqlValue>, SqlValue> actors =
+        SnapshotFile.readColumn(staged, "discovery_nodes", "actor");
+    SqlValue external = SqlValue.of("");
+    Predicate<List<SqlValue>> isOfAgent =
+        key -> !actors.getOrDefault(key.subList(0, 1), external).equals(external);
+    var erased = new HashMap<String, Predicate<List<SqlValue>>>();
+    CATALOG_TABLES.forEach(
+        table -> erased.put(table, AGENT_TABLES.contains(table) ? isOfAgent : _ -> true));
     int cluster = SnapshotFile.resetWithout(staged, erased);
     for (String space : spaces) {
       if (!ProtectedRecordsFile.read(staged, space).isEmpty()) {

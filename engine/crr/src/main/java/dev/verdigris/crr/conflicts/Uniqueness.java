@@ -136,15 +136,6 @@ public final class Uniqueness implements MergedConstraint {
     }
   }
 
-  /// Restores the conflicts saved by [PendingUniqueValues] before the CRDT metadata was reset.
-  ///
-  /// @return the rows whose visible values changed
-  public List<RowKey> restorePendingValues() {
-    return PendingUniqueValues.restore(sql)
-        ? resolve(conflicts.all(Kind.UNIQUE), List::of, List.of())
-        : List.of();
-  }
-
   /// Gives placeholders to all but one row of each group of duplicates, so that a unique index can
   /// be created. The rows are listed, and [#onUniqueKeysChanged] picks the winners.
   public void replaceDuplicates(String table, UniqueKey unique) {

@@ -2,6 +2,7 @@ package dev.verdigris.crr.tables;
 
 import static dev.verdigris.crr.tables.Names.quoted;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -144,6 +145,26 @@ public final class TableSql {
   /// from shadow storage.
   public String selectAll() {
     return "SELECT " + keysOf("c") + ", " + selectClockAndRow().substring("SELECT ".length());
+  }
+
+  /// Selects the live rows with their visible columns, and with some absent ones under their names.
+  ///
+  /// @param keyNames the names for the key columns of an absent table
+  public String selectWithShadowColumns(List<String> keyNames, List<Integer> absentColumns) {
+    var results = new ArrayList<String>();
+    if (table.isPresent()) {
+      results.add("t.*");
+    } else {
+      for (int i = 0; i < keyNames.size(); i++) {
+        results.add("c." + quoted(table.keys().get(i)) + " AS " + quoted(keyNames.get(i)));
+      }
+    }
+    absentColumns.forEach(id -> results.add(value(id) + " AS " + quoted(table.columns().get(id))));
+    String exists =
+        table.isPresent()
+            ? "t." + quoted(table.keys().getFirst()) + " IS NOT NULL"
+            : CAUSAL_LENGTH + " & 1";
+    return "SELECT " + String.join(", ", results) + fromClockAndRow() + " WHERE " + exists;
   }
 
   /// Selects the key, cl, site, ver and cells in key order. The last parameter is the row limit.

@@ -96,7 +96,7 @@ public final class ChunkBuffer {
     return last < 0 ? null : new Seq(last);
   }
 
-  private static ChangesetCodec.Stored decode(byte[] stored) {
+  static ChangesetCodec.Stored decode(byte[] stored) {
     try {
       return ChangesetCodec.decodeWithContext(stored);
     } catch (MalformedMessageException e) {

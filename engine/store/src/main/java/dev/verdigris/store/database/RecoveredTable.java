@@ -1,11 +1,13 @@
 package dev.verdigris.store.database;
 
 import dev.verdigris.crr.tables.ClockRow;
+import dev.verdigris.crr.tables.DropMarks;
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.KeyBinder;
 import dev.verdigris.crr.tables.Keys;
 import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.ReplicatedTable;
+import dev.verdigris.crr.tables.ReplicationObjects;
 import dev.verdigris.crr.tables.TableSql;
 import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.crr.types.SqlValues;
@@ -17,9 +19,10 @@ import dev.verdigris.sql.parser.Sql;
 import dev.verdigris.sqlite.Setting;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.sqlite.Statement;
-import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
@@ -38,17 +41,28 @@ final class RecoveredTable {
   private final String selectBackupRow;
   private final String selectCurrentRow;
 
+  /// The IDs of the backup's columns, including those in shadow storage that no DDL has dropped.
+  private final List<Integer> backupColumns;
+
   /// The backup's column ID for each current column ID that has one.
   private final SortedMap<Integer, Integer> sourceColumns = new TreeMap<>();
 
   private RecoveredTable(
       EngineSql backupSql,
+      Tables backupTables,
       ReplicatedTable backup,
       EngineSql currentSql,
       Tables currentTables,
       ReplicatedTable current) {
     this.backupSql = backupSql;
     this.backup = backup;
+    var drops = new DropMarks(backupSql, backupTables);
+    this.backupColumns =
+        IntStream.range(0, backup.columns().size())
+            .filter(column -> drops.of(backup, column) == null)
+            .filter(column -> !backup.columns().get(column).equals(ReplicationObjects.FREE_COLUMN))
+            .boxed()
+            .toList();
     this.currentSql = currentSql;
     this.currentTables = currentTables;
     this.current = current;
@@ -69,27 +83,39 @@ final class RecoveredTable {
     var backupTables = new Tables(backupSql);
     backupTables.refresh();
     ReplicatedTable current = BlameReader.requireTable(currentTables, name);
-    ReplicatedTable backup = backupTables.findByIdentity(current.identity(), current.keys().size());
-    if (backup == null || !backup.isPresent()) {
-      backup = BlameReader.findTable(backupTables, name);
-    }
+    ReplicatedTable backup = findInBackup(backupSql, backupTables, current);
     if (backup == null) {
       throw new IllegalArgumentException(
           "the backup has no table '" + name + "'; use a backup that contains it");
     }
-    if (!backup.keyAffinities().equals(current.keyAffinities())
-        || !backup.normalizations().equals(current.normalizations())) {
+    if (backup.isPresent()
+        && (!backup.keyAffinities().equals(current.keyAffinities())
+            || !backup.normalizations().equals(current.normalizations()))) {
       throw new IllegalArgumentException(
           "the primary key of table '%s' is (%s) in the backup and (%s) now, and they differ in length, type or collation; copy the rows with SQL instead"
               .formatted(
                   name, String.join(", ", backup.keys()), String.join(", ", current.keys())));
     }
-    return new RecoveredTable(backupSql, backup, currentSql, currentTables, current);
+    return new RecoveredTable(backupSql, backupTables, backup, currentSql, currentTables, current);
+  }
+
+  /// Prefers a table that the backup's schema has to one that it has only in shadow storage.
+  private static @Nullable ReplicatedTable findInBackup(
+      EngineSql sql, Tables tables, ReplicatedTable current) {
+    ReplicatedTable same = tables.findByIdentity(current.identity(), current.keys().size());
+    if (same != null && same.isPresent()) {
+      return same;
+    }
+    ReplicatedTable named = BlameReader.findTable(tables, current.name());
+    if (named != null || same == null) {
+      return named;
+    }
+    return new DropMarks(sql, tables).tables().contains(same.identity()) ? null : same;
   }
 
   private void matchColumns(BiPredicate<Integer, Integer> isSame) {
     for (int to : presentColumns(current)) {
-      for (int from : presentColumns(backup)) {
+      for (int from : backupColumns) {
         if (isSame.test(from, to) && !sourceColumns.containsValue(from)) {
           sourceColumns.putIfAbsent(to, from);
         }
@@ -127,18 +153,27 @@ final class RecoveredTable {
   ///
   /// @throws IllegalArgumentException if the condition is invalid
   void forEachKey(@Nullable String where, Consumer<PackedKey> visitor) {
-    String keys = Names.quotedList(backup.keys());
+    List<String> keyNames = backup.isPresent() ? backup.keys() : current.keys();
+    String keys = Names.quotedList(keyNames);
     String query =
         "SELECT %s FROM %s WHERE %s ORDER BY %s"
-            .formatted(
-                keys, Names.quoted(backup.name()), where == null ? "true" : condition(where), keys);
+            .formatted(keys, backupRows(keyNames), where == null ? "true" : condition(where), keys);
     // Otherwise a misspelled column in double quotes would be a string, and could match all rows.
     backupSql.connection().set(Setting.DOUBLE_QUOTED_STRINGS, false);
     try (Statement rows = prepare(query, where)) {
       while (rows.step()) {
-        visitor.accept(backup.normalizeKey(SqlValues.read(rows, 0, backup.keys().size())));
+        visitor.accept(current.normalizeKey(SqlValues.read(rows, 0, keyNames.size())));
       }
     }
+  }
+
+  /// Returns a table or subquery with the backup's rows.
+  private String backupRows(List<String> keyNames) {
+    String name = Names.quoted(backup.name());
+    List<Integer> shadowed = backupColumns.stream().filter(id -> !backup.hasColumn(id)).toList();
+    return backup.isPresent() && shadowed.isEmpty()
+        ? name
+        : "(" + new TableSql(backup).selectWithShadowColumns(keyNames, shadowed) + ") " + name;
   }
 
   private Statement prepare(String query, @Nullable String where) {
@@ -179,18 +214,18 @@ final class RecoveredTable {
   /// @return the IDs of the current columns that differ, which are all if the row is missing, or
   ///     null if the rows are the same
   @Nullable BitSet differingColumns(PackedKey key) {
-    List<SqlValue> now = read(currentSql, current, selectCurrentRow, key);
+    Map<Integer, SqlValue> now = read(currentSql, current, selectCurrentRow, key);
     var differing = new BitSet();
     backupValues(key)
         .forEach(
             (column, value) ->
-                differing.set(column, now == null || !now.get(column).equals(value)));
+                differing.set(column, now == null || !value.equals(now.get(column))));
     return now != null && differing.isEmpty() ? null : differing;
   }
 
   /// Returns the values of a row of the backup, by current column ID.
   SortedMap<Integer, SqlValue> backupValues(PackedKey key) {
-    List<SqlValue> row = read(backupSql, backup, selectBackupRow, key);
+    Map<Integer, SqlValue> row = read(backupSql, backup, selectBackupRow, key);
     if (row == null) {
       throw new IllegalArgumentException(
           "the backup is damaged: the row with key "
@@ -198,15 +233,21 @@ final class RecoveredTable {
               + " has no clock; use another backup");
     }
     var values = new TreeMap<Integer, SqlValue>();
-    sourceColumns.forEach((to, from) -> values.put(to, row.get(from)));
+    sourceColumns.forEach(
+        (to, from) -> {
+          if (row.containsKey(from)) {
+            values.put(to, row.get(from));
+          }
+        });
     return values;
   }
 
   /// Returns a row's values by column ID, or null if it does not exist. These are the written values
-  /// and not their placeholders, unless the column itself would reject or convert them.
-  private static @Nullable List<SqlValue> read(
+  /// and not their placeholders, unless the column itself would reject or convert them. An absent column
+  /// that was never written has no value.
+  private static @Nullable Map<Integer, SqlValue> read(
       EngineSql sql, ReplicatedTable table, String select, PackedKey key) {
-    var values = new ArrayList<SqlValue>();
+    var values = new HashMap<Integer, SqlValue>();
     Statement row = KeyBinder.bind(sql.get(select), key);
     try {
       if (!row.step()) {
@@ -220,7 +261,9 @@ final class RecoveredTable {
       for (int column = 0; column < table.columns().size(); column++) {
         SqlValue value = SqlValues.read(row, ClockRow.COLUMNS + column);
         boolean isConverted = table.isAltered(column) && table.needsShadowStorage(column, value);
-        values.add(isConverted ? visibleValue(sql, table, column, key) : value);
+        if (table.hasColumn(column) || clock.cells().isPresent(column)) {
+          values.put(column, isConverted ? visibleValue(sql, table, column, key) : value);
+        }
       }
       return values;
     } finally {

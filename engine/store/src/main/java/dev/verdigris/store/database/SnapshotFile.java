@@ -1,26 +1,36 @@
 package dev.verdigris.store.database;
 
-import dev.verdigris.crr.conflicts.PendingUniqueValues;
+import dev.verdigris.crr.HiddenSchemaReader;
+import dev.verdigris.crr.tables.ClockRow;
 import dev.verdigris.crr.tables.DatabaseFormat;
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.GcMarks;
 import dev.verdigris.crr.tables.Identities;
 import dev.verdigris.crr.tables.Layout;
 import dev.verdigris.crr.tables.MemberTable;
+import dev.verdigris.crr.tables.MergeSql;
 import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.ProtectedTable;
+import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.crr.tables.Sites;
+import dev.verdigris.crr.tables.TableSql;
+import dev.verdigris.crr.tables.Tables;
+import dev.verdigris.crr.types.HiddenSchemaStats;
 import dev.verdigris.crr.types.IncompatibleDatabaseException;
+import dev.verdigris.crr.types.SqlValues;
 import dev.verdigris.crr.verify.ContentReader;
 import dev.verdigris.crr.versions.ChangesReader;
 import dev.verdigris.crr.versions.EpochTable;
 import dev.verdigris.crr.versions.NewIdentity;
+import dev.verdigris.crr.versions.ShadowTransfer;
 import dev.verdigris.crr.versions.VersionVectorTables;
+import dev.verdigris.crr.versions.ViewFunctions;
 import dev.verdigris.deletion.KeyComparison;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.RangeSet;
+import dev.verdigris.model.SqlValue;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.model.VersionRange;
 import dev.verdigris.protocol.Effect;
@@ -33,11 +43,14 @@ import dev.verdigris.store.connection.DatabaseFiles;
 import dev.verdigris.time.HybridClock;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Stream;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Operations on a database file for backup and restore: copying it from a node, removing its actor
@@ -54,6 +67,9 @@ public final class SnapshotFile {
 
   /// The temporary author of those rows, until all of them have been written.
   private static final ActorId TEMPORARY_AUTHOR = new ActorId(0, 1);
+
+  /// The same for the values that the schema does not show.
+  private static final ActorId TEMPORARY_SHADOW_AUTHOR = new ActorId(0, 2);
 
   private SnapshotFile() {}
 
@@ -187,7 +203,7 @@ public final class SnapshotFile {
   }
 
   /// Prepares a copy for a new cluster: all rows become new rows, and the previous clocks, version
-  /// log and actors are discarded. So are values that the schema does not show.
+  /// log and actors are discarded. Values that the schema does not show are kept.
   ///
   /// Equal rows produce equal clocks, under an actor ID derived from them. Nodes that each do this
   /// to a copy of the same snapshot are therefore already converged.
@@ -195,28 +211,27 @@ public final class SnapshotFile {
   /// @param shouldStop as for [#removeActorId]
   /// @return the ID of the new cluster, which differs from the previous one
   public static int resetForNewCluster(Path copy, BooleanSupplier shouldStop) {
-    return reset(copy, List.of(), shouldStop);
+    return reset(copy, Map.of(), shouldStop);
   }
 
   /// Like [#resetForNewCluster], for a copy from another cluster: it also erases all protected
   /// records, and the rows of `emptiedTables`.
   public static int resetForImport(Path copy, Set<String> emptiedTables) {
-    return resetWithout(
-        copy,
-        Stream.concat(emptiedTables.stream(), Stream.of(ProtectedTable.NAME))
-            .map(table -> new Rows(table, "true"))
-            .toList());
+    var erased = new HashMap<String, Predicate<List<SqlValue>>>();
+    emptiedTables.forEach(table -> erased.put(table, _ -> true));
+    erased.put(ProtectedTable.NAME, _ -> true);
+    return resetWithout(copy, erased);
   }
 
-  /// The rows of a table that meet a condition, which is SQL and must not come from a client.
-  public record Rows(String table, String condition) {}
-
-  /// Like [#resetForNewCluster], but first erases rows, in order. The tables need not exist.
-  public static int resetWithout(Path copy, List<Rows> erased) {
+  /// Like [#resetForNewCluster], but first erases rows, even those that the schema does not show.
+  ///
+  /// @param erased a condition on the key, by table name. The tables need not exist
+  public static int resetWithout(Path copy, Map<String, Predicate<List<SqlValue>>> erased) {
     return reset(copy, erased, () -> false);
   }
 
-  private static int reset(Path copy, List<Rows> erased, BooleanSupplier shouldStop) {
+  private static int reset(
+      Path copy, Map<String, Predicate<List<SqlValue>>> erased, BooleanSupplier shouldStop) {
     ClusterIdentity identity = ClusterIdentity.of(copy);
     List<String> tables = new ArrayList<>();
     var cluster = new AtomicInteger();
@@ -226,41 +241,125 @@ public final class SnapshotFile {
         (sql, replicated) -> {
           cluster.set(new MemberTable(sql).clusterId() + 1 & CLUSTER_ID_MAX);
           replicated.present().forEach(table -> tables.add(table.name()));
-          PendingUniqueValues.save(sql);
-          for (String type : List.of("trigger", "view", "table")) {
-            internalObjects(sql, type).stream()
-                .filter(name -> !tables.contains(name) && !PendingUniqueValues.isStagingTable(name))
-                .filter(name -> !name.equals(Identities.TABLE))
-                .forEach(name -> sql.connection().exec("DROP " + type + " " + Names.quoted(name)));
-          }
-          sql.connection().exec("PRAGMA secure_delete = ON");
-          for (Rows each : erased) {
-            if (tables.contains(each.table())) {
-              sql.connection()
-                  .exec("DELETE FROM " + Names.quoted(each.table()) + " WHERE " + each.condition());
-            }
-          }
+          dropMetadata(sql, replicated, erased);
         });
     ContentDigest content;
+    long shadowChecksum;
     var clock = new HybridClock(() -> NEW_CLUSTER_UNIX_NANOS);
     try (Replica replica = Replica.open(ReplicaConfig.file(copy, TEMPORARY_AUTHOR), clock)) {
       replica.setClusterId(cluster.get());
       tables.forEach(replica.core().schema()::replicate);
-      replica.core().schema().restorePendingUniqueValues();
       content = replica.digest();
+      shadowChecksum =
+          ShadowTransfer.replay(
+              replica.sql(),
+              replica.tables(),
+              TEMPORARY_SHADOW_AUTHOR,
+              clock.now(),
+              chunk -> {
+                if (shouldStop.getAsBoolean()) {
+                  throw new IllegalStateException("the operation was cancelled");
+                }
+                replica.apply(List.of(chunk));
+              });
     }
     DatabaseFiles.rewrite(
         copy,
         shouldStop,
         (sql, replicated) -> {
+          sql.connection().exec("DROP TABLE " + ShadowTransfer.TABLE);
           NewIdentity.makeUnowned(sql, replicated);
           identity.save(sql.connection());
-          sql.get("UPDATE __vg_site SET site_id = ?1 WHERE site_id = ?2")
-              .bindBlob(1, deriveActorId(content).toBytes())
-              .bindBlob(2, TEMPORARY_AUTHOR.toBytes())
-              .run();
+          rename(sql, TEMPORARY_AUTHOR, deriveActorId(content, 0));
+          rename(sql, TEMPORARY_SHADOW_AUTHOR, deriveActorId(content, shadowChecksum + 1));
         });
     return cluster.get();
+  }
+
+  /// Leaves the visible rows, the names of tables and columns, and a [ShadowTransfer].
+  private static void dropMetadata(
+      EngineSql sql, Tables tables, Map<String, Predicate<List<SqlValue>>> erased) {
+    ViewFunctions.register(sql.connection());
+    ShadowTransfer.save(
+        sql, tables, (table, key) -> erased.getOrDefault(table, _ -> false).test(key));
+    if (!erased.isEmpty()) {
+      sql.connection().exec("PRAGMA secure_delete = ON");
+    }
+    for (String type : List.of("trigger", "view", "table")) {
+      internalObjects(sql, type).stream()
+          .filter(name -> tables.find(name) == null)
+          .filter(name -> !name.equals(Identities.TABLE) && !name.equals(ShadowTransfer.TABLE))
+          .forEach(name -> sql.connection().exec("DROP " + type + " " + Names.quoted(name)));
+    }
+    for (ReplicatedTable table : tables.present()) {
+      Predicate<List<SqlValue>> isErased = erased.get(table.name());
+      if (isErased != null) {
+        erase(sql, table, isErased);
+      }
+    }
+  }
+
+  private static void erase(
+      EngineSql sql, ReplicatedTable table, Predicate<List<SqlValue>> isErased) {
+    sql
+        .query("SELECT " + Names.quotedList(table.keys()) + " FROM " + Names.quoted(table.name()))
+        .map(row -> SqlValues.read(row, 0, table.keys().size()))
+        .stream()
+        .filter(isErased)
+        .forEach(
+            key -> SqlValues.bind(sql.get(new MergeSql(table).deleteRow(false)), 1, key).run());
+  }
+
+  private static void rename(EngineSql sql, ActorId from, ActorId to) {
+    sql.get("UPDATE __vg_site SET site_id = ?1 WHERE site_id = ?2")
+        .bindBlob(1, to.toBytes())
+        .bindBlob(2, from.toBytes())
+        .run();
+  }
+
+  /// Returns the written value of a column by the key of each row, also if the schema lacks the
+  /// table or column. A value that was never written is omitted.
+  public static Map<List<SqlValue>, SqlValue> readColumn(Path file, String table, String column) {
+    return inspect(
+        file,
+        sql -> {
+          var tables = new Tables(sql);
+          tables.refresh();
+          var values = new HashMap<List<SqlValue>, SqlValue>();
+          for (ReplicatedTable each : tables.all()) {
+            int id = each.columns().indexOf(column);
+            if (each.name().equals(table) && id >= 0) {
+              int keys = each.keys().size();
+              var clock = new ClockRow();
+              sql.query(new TableSql(each).selectAll())
+                  .forEach(
+                      row -> {
+                        clock.read(each, row, keys);
+                        if (clock.cells().isPresent(id)) {
+                          values.put(
+                              SqlValues.read(row, 0, keys),
+                              SqlValues.read(row, keys + ClockRow.COLUMNS + id));
+                        }
+                      });
+            }
+          }
+          return values;
+        });
+  }
+
+  /// Returns what a database stores but its schema does not show.
+  public static HiddenSchemaStats hiddenSchema(Path file) {
+    return inspect(file, HiddenSchemaReader::read);
+  }
+
+  private static <T> T inspect(Path file, Function<EngineSql, T> work) {
+    return DatabaseFiles.peek(
+        file,
+        connection -> {
+          try (var sql = new EngineSql(connection)) {
+            return work.apply(sql);
+          }
+        });
   }
 
   /// Returns whether this is the fixed timestamp that [#resetForNewCluster] gives to all rows.
@@ -269,10 +368,10 @@ public final class SnapshotFile {
   }
 
   /// Derives an actor ID from the contents. It is a UUIDv8, so it cannot collide with a random ID.
-  private static ActorId deriveActorId(ContentDigest content) {
+  private static ActorId deriveActorId(ContentDigest content, long variant) {
     return new ActorId(
         content.rows() & ~0xf000L | 0x8000L,
-        content.clocks() & Long.MAX_VALUE >> 1 | Long.MIN_VALUE);
+        (content.clocks() ^ variant) & Long.MAX_VALUE >> 1 | Long.MIN_VALUE);
   }
 
   private static List<String> internalObjects(EngineSql sql, String type) {

@@ -136,12 +136,6 @@ public final class SchemaManager {
     transactions.inTransaction(engine::recreateTriggers);
   }
 
-  /// Restores the values that [dev.verdigris.crr.conflicts.PendingUniqueValues] has preserved.
-  public void restorePendingUniqueValues() {
-    transactions.inTransaction(
-        () -> transactions.resolveConflicts(engine::restorePendingUniqueValues));
-  }
-
   private SchemaResult changeTables(Supplier<SchemaChange.Outcome> change) {
     return transactions.runWithRetries(
         MergeRetryPolicy.withSavepoints(),
