@@ -457,7 +457,8 @@ public final class Uniqueness implements MergedConstraint {
     }
   }
 
-  /// Returns the deletion of a listed row, or null if its constraint has no `ON CONFLICT` action.
+  /// Returns the deletion of a listed row, or null if its constraint prescribes none. `IGNORE` skips
+  /// only the conflicting write, which amounts to a deletion only if that write is the whole row.
   public @Nullable PendingAction actionFor(Conflict conflict) {
     UniqueRows rows = rows(conflict.row().table());
     UniqueKey unique = rows == null ? null : rows.uniques().get(conflict.columns());
@@ -467,6 +468,12 @@ public final class Uniqueness implements MergedConstraint {
       return null;
     }
     ReplicatedTable table = Objects.requireNonNull(tables.find(conflict.row().table()));
+    if (unique.resolution() == Resolution.FIRST) {
+      ClockRow clock = ClockRow.find(sql, table, conflict.row().key());
+      if (clock == null || !clock.isUnchangedInsert(table)) {
+        return null;
+      }
+    }
     return new PendingAction(
         conflict,
         unique.resolution() == Resolution.FIRST ? "ON CONFLICT IGNORE" : "ON CONFLICT REPLACE",

@@ -77,6 +77,21 @@ public final class ClockRow {
     }
   }
 
+  /// Returns whether one insert has written the whole row, and nothing else has written to it. A
+  /// column version of 1 alone does not show that, because an update can be a cell's first write.
+  public boolean isUnchangedInsert(ReplicatedTable table) {
+    for (int column = 0; column < cells.columns(); column++) {
+      boolean isInserted =
+          cells.columnVersion(column) == 1
+              && cells.site(column) == site
+              && cells.version(column) == version;
+      if (!isInserted && (cells.isPresent(column) || table.hasColumn(column))) {
+        return false;
+      }
+    }
+    return isAlive();
+  }
+
   public long causalLength() {
     return Math.abs(storedCausalLength);
   }

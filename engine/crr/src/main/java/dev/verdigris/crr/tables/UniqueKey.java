@@ -39,7 +39,7 @@ public record UniqueKey(
     /// The first row wins, and the others are listed as conflicts until a client resolves them.
     /// This is the default.
     LIST,
-    /// The first row wins and the others are deleted, matching `ON CONFLICT IGNORE`.
+    /// The first row wins and other newly inserted rows are deleted, matching `ON CONFLICT IGNORE`.
     FIRST,
     /// The latest row wins and the others are deleted, matching `ON CONFLICT REPLACE`.
     LATEST
