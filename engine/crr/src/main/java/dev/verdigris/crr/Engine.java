@@ -106,7 +106,7 @@ public final class Engine implements AutoCloseable {
   private final LastWriteWins lastWriteWins;
   private final KeyGenerator keys;
   private final VersionLog log;
-  private final LamportClock lamportClock = new LamportClock();
+  private final LamportClock lamportClock;
   private final FreshChanges freshChanges;
   private final VersionVectorTables versionVectorTables;
   private final Merger merger;
@@ -143,6 +143,7 @@ public final class Engine implements AutoCloseable {
     tables = new Tables(sql);
     sites = new Sites(sql);
     log = new VersionLog(sql);
+    lamportClock = new LamportClock(sql);
     replaced = new ReplacedWrites(sql, sites, log);
     discardLog = new DiscardLog(sql, sites);
     schemaDiscards = new SchemaDiscards(sql, tables, sites, log, discardLog);
@@ -210,7 +211,7 @@ public final class Engine implements AutoCloseable {
     engine.epochs.create();
     BookkeepingViews.update(connection);
     engine.log.addContextColumn();
-    engine.lamportClock.resume(engine.sql);
+    engine.lamportClock.resume();
     engine.discardLog.create();
     HorizonUpgrade.run(engine.sql, engine.sites);
     engine.tables.refresh();
@@ -378,6 +379,7 @@ public final class Engine implements AutoCloseable {
     keys.begin(clock);
     orphans.begin(clock);
     discardLog.begin(clock);
+    lamportClock.begin(clock);
   }
 
   /// Draws the epoch in which this process writes. Call it once, before the first write.

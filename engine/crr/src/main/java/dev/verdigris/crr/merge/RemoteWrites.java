@@ -14,7 +14,6 @@ import dev.verdigris.crr.versions.CompleteVersion;
 import dev.verdigris.crr.versions.LamportClock;
 import dev.verdigris.crr.versions.VersionLog;
 import dev.verdigris.model.ActorId;
-import dev.verdigris.model.CausalContext;
 import dev.verdigris.model.Change;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
@@ -214,7 +213,7 @@ public final class RemoteWrites {
   }
 
   private void write(long site, CompleteVersion version, MergedRows touched) {
-    lamportClock.observe(CausalContext.lamportTimeOf(version.timestamp(), version.context()));
+    lamportClock.observeMerged(version.timestamp(), version.context());
     VersionLog.RemoteVersion entries = log.beginRemote(site, version);
     var discards =
         new DiscardDetector(

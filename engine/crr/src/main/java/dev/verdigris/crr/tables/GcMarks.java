@@ -106,7 +106,7 @@ public final class GcMarks {
     return sql.state(HORIZON + actor).firstOr(0L, row -> row.columnLong(0));
   }
 
-  /// Returns a Lamport time that no collected deletion exceeds.
+  /// Returns a Lamport time that no collected deletion exceeds, and no version from the future.
   public Timestamp lamportTime() {
     return sql.state(LAMPORT_TIME).firstOr(Timestamp.ZERO, row -> new Timestamp(row.columnLong(0)));
   }

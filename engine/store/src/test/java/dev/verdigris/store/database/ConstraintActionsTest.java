@@ -96,6 +96,60 @@ class ConstraintActionsTest {
     assertThat(text(a, "SELECT * FROM t ORDER BY id")).isEqualTo("1,y 2,x");
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "UPDATE t SET u = 'x' WHERE id = 2",
+        "UPDATE t SET late = 'x' WHERE id = 2",
+        "UPDATE t SET late = 'x' WHERE id = 2; UPDATE t SET u = 'z' WHERE id = 2",
+        "UPDATE t SET id = 3, u = 'x' WHERE id = 2",
+        "INSERT INTO t(id) VALUES (3); UPDATE t SET u = 'x' WHERE id = 3; DELETE FROM t WHERE id ="
+            + " 2"
+      })
+  void ignoreListsARowThatExistedBeforeTheConflictingWrite(String transactions) {
+    run(
+        a,
+        "CREATE TABLE t(id INTEGER PRIMARY KEY, u UNIQUE ON CONFLICT IGNORE)",
+        "INSERT INTO t VALUES (2, 'old')");
+    run(
+        a,
+        "ALTER TABLE t ADD COLUMN late TEXT",
+        "ALTER TABLE t ADD CONSTRAINT once UNIQUE (late) ON CONFLICT IGNORE");
+    Replica b = join(0);
+    run(a, "INSERT INTO t(id, u, late) VALUES (1, 'x', 'x')");
+    List.of(transactions.split(";")).forEach(statement -> run(b, statement.strip()));
+
+    Peers.sendAllBetween(opened);
+    a.applyPendingActions();
+
+    for (Replica node : opened) {
+      assertThat(text(node, "SELECT count(*) FROM t")).isEqualTo("2");
+      assertThat(text(node, "SELECT kind, value FROM verdigris_conflicts")).isEqualTo("unique,x");
+    }
+  }
+
+  /// Up to 0.5.0, the times of an actor's versions fell when its clock was corrected.
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void restartedNodeWritesLaterThanAnOldVersionWithAWrongClock(boolean receivedBeforeUpgrade) {
+    run(a, PARENT, CHILD, INSERT_PARENTS);
+    run(a, INSERT_CHILD);
+    run(a, "INSERT INTO p VALUES (4)");
+    long fiveYears = Duration.ofDays(5 * 365).toSeconds() << 32;
+    a.connection().exec("UPDATE __vg_log SET ts = ts + " + fiveYears + " WHERE version = 2");
+    Replica joined = join(0);
+    if (receivedBeforeUpgrade) {
+      joined.connection().exec("DELETE FROM __vg_state WHERE key LIKE '%lamport%'");
+    }
+    Replica b = open(ReplicaConfig.image(joined.image()), 0);
+    List<Changeset> move = run(b, "UPDATE c SET p = 2");
+
+    a.apply(run(b, DELETE_PARENT));
+    a.apply(move);
+
+    assertThat(text(a, CHILDREN)).isEqualTo("7,2");
+  }
+
   @Test
   void defaultOfACellThatHasNotArrivedCausesNoAction() {
     run(a, PARENT, CHILD, INSERT_PARENTS);
