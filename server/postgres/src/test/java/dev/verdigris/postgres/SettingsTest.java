@@ -6,6 +6,9 @@ import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests the scope and effects of `SET`.
 class SettingsTest {
@@ -84,6 +87,41 @@ class SettingsTest {
     client.query("DISCARD ALL");
     assertThat(show("search_path")).isEqualTo("D(\"$user\", public)");
     assertThat(client.query("EXECUTE p")).containsExactly("E 26000", "Z I");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          SET ROLE other                                      | E 0A000
+          SET SESSION AUTHORIZATION other                     | E 0A000
+          SET session_replication_role = replica              | E 0A000
+          SET foreign_keys = off                              | E 0A000
+          SET standard_conforming_strings = off               | E 0A000
+          SET is_superuser = on                               | E 55P02
+          SET verdigris.replica = 1                           | E 42704
+          SET default_transaction_read_only = maybe           | E 22023
+          SET idle_in_transaction_session_timeout = '5s'      | N 01000
+          """)
+  void settingWithoutItsEffectIsReported(String statement, String response) {
+    assertThat(client.query(statement)).contains(response);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "SET ROLE 'write'",
+        "SET ROLE NONE",
+        "SET SESSION AUTHORIZATION DEFAULT",
+        "SET session_replication_role = 'origin'",
+        "SET standard_conforming_strings = on",
+        "SET idle_in_transaction_session_timeout = 0",
+        "SET work_mem = '64MB'",
+        "SET app.tenant = 7"
+      })
+  void harmlessSettingIsAccepted(String statement) {
+    assertThat(client.query(statement)).containsExactly("C SET", "Z I");
   }
 
   @Test

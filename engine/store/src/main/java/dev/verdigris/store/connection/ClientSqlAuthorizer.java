@@ -460,7 +460,21 @@ public final class ClientSqlAuthorizer implements Authorizer {
     String pragma = name == null ? "" : name.toLowerCase(Locale.ROOT);
     boolean isReadOnly =
         READ_ONLY_PRAGMAS.contains(pragma) || argument == null && SETTING_PRAGMAS.contains(pragma);
-    return isReadOnly ? null : "PRAGMA " + pragma + " is not allowed for clients";
+    return isReadOnly
+        ? null
+        : "PRAGMA " + pragma + " is not allowed for clients; " + alternativeTo(pragma);
+  }
+
+  private static String alternativeTo(String pragma) {
+    return switch (pragma) {
+      case "foreign_keys" ->
+          "a user with access to all tables can send exactly `PRAGMA foreign_keys = OFF` as the"
+              + " first statement of a write transaction";
+      case "defer_foreign_keys" -> "declare the foreign key as DEFERRABLE INITIALLY DEFERRED";
+      case "foreign_key_check" -> "orphans are listed in the table verdigris_conflicts";
+      case "user_version", "application_id" -> "store the value in a table, which replicates";
+      default -> "omit it, because the node manages its connections and its database file";
+    };
   }
 
   private static @Nullable String checkName(@Nullable String name) {

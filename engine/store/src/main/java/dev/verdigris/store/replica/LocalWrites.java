@@ -77,7 +77,11 @@ public final class LocalWrites {
         DbVersion version = pending.get(transactions.actor()).head().next();
         var session =
             new WriteSession(
-                connection, authorizer, new PrivilegedOperations(engine, authorizer), version);
+                connection,
+                authorizer,
+                new PrivilegedOperations(engine, authorizer),
+                new ForeignKeysPragma(engine.sql(), authorizer),
+                version);
         T value = runAsClient(work, session, version);
         var result =
             new LocalResult<T>(
@@ -148,8 +152,8 @@ public final class LocalWrites {
     try {
       T value = work.run(session);
       authorizer.disable();
-      if (authorizer.hasSchemaChange() && connection.inTransaction()) {
-        session.finishDdl();
+      if (connection.inTransaction()) {
+        session.finish();
       }
       return value;
     } finally {

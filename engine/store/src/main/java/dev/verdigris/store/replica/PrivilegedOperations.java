@@ -15,18 +15,12 @@ import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.connection.ClientSqlAuthorizer;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Internal operations that a client session needs and that the authorizer would deny to client
 /// SQL. Confined to the writer thread.
 final class PrivilegedOperations {
   private static final String NO_OP_SQL = "DELETE FROM __vg_state WHERE false";
-
-  /// The statement with which SQLite dumps begin.
-  private static final Pattern FOREIGN_KEYS_OFF =
-      Pattern.compile(
-          "PRAGMA\\s+foreign_keys\\s*=\\s*(?:OFF|0|FALSE|NO)\\s*;?", Pattern.CASE_INSENSITIVE);
 
   private final Engine engine;
   private final ClientSqlAuthorizer authorizer;
@@ -59,17 +53,6 @@ final class PrivilegedOperations {
 
   void withoutForeignKeys(Runnable work) {
     engine.sql().withoutForeignKeys(work);
-  }
-
-  /// Applies `PRAGMA foreign_keys = OFF` for the rest of the transaction.
-  ///
-  /// @return false if `sql` is a different statement
-  boolean tryRunForeignKeysOff(String sql) {
-    boolean matches = FOREIGN_KEYS_OFF.matcher(sql).matches();
-    if (matches) {
-      disableForeignKeys();
-    }
-    return matches;
   }
 
   /// See [Engine#savepoint].

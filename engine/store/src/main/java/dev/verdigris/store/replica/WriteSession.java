@@ -26,6 +26,7 @@ public final class WriteSession implements LocalSession {
   private final Connection connection;
   private final ClientSqlAuthorizer authorizer;
   private final PrivilegedOperations privileged;
+  private final ForeignKeysPragma foreignKeys;
   private final DbVersion version;
   private @Nullable TablePolicy policy;
   private @Nullable OwnedRows ownedRows;
@@ -39,11 +40,13 @@ public final class WriteSession implements LocalSession {
       Connection connection,
       ClientSqlAuthorizer authorizer,
       PrivilegedOperations privileged,
+      ForeignKeysPragma foreignKeys,
       DbVersion version) {
     this.version = version;
     this.connection = connection;
     this.authorizer = authorizer;
     this.privileged = privileged;
+    this.foreignKeys = foreignKeys;
   }
 
   @Override
@@ -56,7 +59,7 @@ public final class WriteSession implements LocalSession {
     beginStatement();
     loadOwnersFor(sql);
     authorizer.statements(connection).check(sql, policy);
-    if (!LocalSession.changesRows(sql) && tryRunInternally(sql)) {
+    if (tryRunInternally(sql)) {
       reliesOnStoredRows = true;
       return privileged.noOpStatement();
     }
@@ -98,16 +101,25 @@ public final class WriteSession implements LocalSession {
     return reliesOnStoredRows || privileged.hasUnchangedRow();
   }
 
-  /// See [PrivilegedOperations#finishDdl].
-  void finishDdl() {
-    privileged.finishDdl();
+  /// Runs the checks and changes that follow the client's last statement. The authorizer must be
+  /// disabled.
+  void finish() {
+    foreignKeys.beforeCommit();
+    if (authorizer.hasSchemaChange()) {
+      privileged.finishDdl();
+    }
   }
 
   /// Runs the statement here if SQLite cannot run it by itself, and returns whether it did.
   private boolean tryRunInternally(String sql) {
-    return privileged.tryRunForeignKeysOff(sql)
-        || ClusterStatement.mayMatch(sql)
-            && (privileged.tryRunPostgresSteps(sql, this::execute) || privileged.tryRunDdl(sql));
+    boolean changesRows = LocalSession.changesRows(sql);
+    if (!changesRows && foreignKeys.tryRun(sql)) {
+      return true;
+    }
+    foreignKeys.beforeOtherStatement();
+    return !changesRows
+        && ClusterStatement.mayMatch(sql)
+        && (privileged.tryRunPostgresSteps(sql, this::execute) || privileged.tryRunDdl(sql));
   }
 
   /// Adds key generation to an `INSERT`. A cached statement already has it, and was not seen by the

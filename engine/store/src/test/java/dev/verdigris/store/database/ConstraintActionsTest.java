@@ -236,6 +236,21 @@ class ConstraintActionsTest {
   }
 
   @Test
+  void foreignKeysPragmaThatCannotHaveItsEffectFailsItsTransaction() {
+    String off = "PRAGMA foreign_keys = OFF";
+    String on = "PRAGMA foreign_keys = ON";
+    run(a, PARENT, CHILD, INSERT_PARENTS, INSERT_CHILD);
+
+    assertThatThrownBy(() -> run(a, off)).hasMessageContaining("send it in one transaction");
+    assertThatThrownBy(() -> run(a, DELETE_PARENT, off)).hasMessageContaining("no effect");
+    assertThatThrownBy(() -> run(a, off, on, DELETE_PARENT))
+        .hasMessageContaining("in another transaction");
+    run(a, on, off, DELETE_PARENT, on);
+
+    assertThat(text(a, CHILDREN)).isEqualTo("7,1");
+  }
+
+  @Test
   void thirdNodeActsOnlyOnRequest() {
     run(a, PARENT, CHILD, INSERT_PARENTS);
     Replica b = join(0);

@@ -158,6 +158,11 @@ final class Commands {
           warnOutsideTransaction("SET LOCAL", isOnlyStatement);
         }
         variables.set(name, value, local);
+        String warning =
+            value == null ? null : ParameterSupport.warningFor(name, value, variables.dialect());
+        if (warning != null) {
+          session.sendWarning(warning);
+        }
         yield Execution.done("SET");
       }
       case PostgresCommand.SetTransaction modes -> {
@@ -168,6 +173,10 @@ final class Commands {
         yield Execution.done("SET");
       }
       case PostgresCommand.Show(String name) -> show(name);
+      case PostgresCommand.ForeignKeys(Boolean isEnforced) ->
+          isEnforced == null
+              ? showForeignKeys(portal, isOnlyStatement)
+              : setForeignKeys(isEnforced);
       case PostgresCommand.Reset(String name) -> {
         reset(name);
         yield Execution.done("RESET");
@@ -326,9 +335,23 @@ final class Commands {
         false);
   }
 
+  private Execution showForeignKeys(Portal portal, boolean isOnlyStatement) {
+    String query = "SELECT " + (transaction.enforcesForeignKeys() ? 1 : 0) + " AS foreign_keys";
+    return executor.start(Run.of("SELECT", query), portal, isOnlyStatement);
+  }
+
+  private Execution setForeignKeys(boolean isEnforced) {
+    if (!isEnforced) {
+      executor.requirePermission("UPDATE");
+    }
+    transaction.setForeignKeys(isEnforced);
+    return Execution.done("PRAGMA");
+  }
+
   private void reset(@Nullable String name) {
     if (name == null) {
       variables.resetAll();
+      transaction.resetForeignKeys();
     } else {
       variables.set(name, null, false);
     }

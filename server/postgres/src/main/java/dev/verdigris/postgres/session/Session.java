@@ -431,6 +431,8 @@ public final class Session implements SessionState {
       case Run run -> preparer.prepare(run, clientTypes);
       case PostgresCommand.Show(String name) ->
           new Prepared(command, List.of(), List.of(new Column(name, PgType.TEXT)));
+      case PostgresCommand.ForeignKeys(Boolean isEnforced) when isEnforced == null ->
+          new Prepared(command, List.of(), List.of(new Column("foreign_keys", PgType.INT8)));
       case PostgresCommand.Execute(String name, Run _) ->
           new Prepared(command, List.of(), commands.prepared(name).columns());
       case PostgresCommand.Fetch(String name, long _, boolean move) ->

@@ -29,23 +29,9 @@ final class Variables {
   /// The prefix of parameters that hold the default for each transaction.
   static final String DEFAULT = "default_";
 
-  private static final String DIALECT = "verdigris.dialect";
+  static final String DIALECT = "verdigris.dialect";
   private static final String TIME_ZONE = "TimeZone";
   private static final String INTERVAL_STYLE = "IntervalStyle";
-
-  /// The parameters that change how PostgreSQL reads or writes values, with the values that the
-  /// `postgres` dialect implements. It accepts only ISO dates, so their field order has no effect.
-  private static final Map<String, Supported> SUPPORTED =
-      Map.of(
-          "datestyle", new Supported("(?!.*(SQL|Postgres|German)).*", "ISO"),
-          "intervalstyle", new Supported("postgres|iso_8601", "postgres or iso_8601"),
-          "bytea_output", new Supported("hex", "hex"),
-          "extra_float_digits", new Supported("[123]", "1"),
-          "standard_conforming_strings", new Supported("on|t|true|yes|1", "on"),
-          "array_nulls", new Supported("on|t|true|yes|1", "on"),
-          "transform_null_equals", new Supported("off|f|false|no|0", "off"));
-
-  private record Supported(String regex, String advice) {}
 
   private static final String LOCK_TIMEOUT = "lock_timeout";
   private static final String STATEMENT_TIMEOUT = "statement_timeout";
@@ -258,7 +244,7 @@ final class Variables {
       awaitPositions.accept(value);
     }
     if (fixed.containsKey(name)) {
-      return; // read-only; most clients set it to its current value anyway
+      return; // it has that value already
     }
     boolean isZone = dialect == Dialect.POSTGRES && name.equalsIgnoreCase(TIME_ZONE);
     String normalized =
@@ -298,14 +284,8 @@ final class Variables {
   }
 
   private void requireSupported(String name, String value) {
-    Supported supported = SUPPORTED.get(name.toLowerCase(Locale.ROOT));
-    if (dialect == Dialect.POSTGRES
-        && supported != null
-        && !value.strip().matches("(?i)" + supported.regex)) {
-      throw new PgException(
-          SqlStates.NOT_SUPPORTED,
-          name + " \"" + value + "\" is not supported; set it to " + supported.advice);
-    }
+    ParameterSupport.require(
+        name, value, dialect, String.valueOf(fixed.get("session_authorization")));
   }
 
   private String startupValue(String name) {
@@ -357,7 +337,11 @@ final class Variables {
       }
       case "datestyle" -> value.toUpperCase(Locale.ROOT).contains("ISO") ? "ISO, MDY" : value;
       case READ_ONLY, DEFAULT + READ_ONLY ->
-          List.of("on", "true", "yes", "1").contains(value.toLowerCase(Locale.ROOT)) ? "on" : "off";
+          switch (value.toLowerCase(Locale.ROOT)) {
+            case "on", "true", "t", "yes", "y", "1" -> "on";
+            case "off", "false", "f", "no", "n", "0" -> "off";
+            default -> throw invalid(name, value, "Available values: on, off.");
+          };
       case ISOLATION, DEFAULT + ISOLATION -> {
         String level = value.toLowerCase(Locale.ROOT);
         if (!LEVELS.contains(level)) {

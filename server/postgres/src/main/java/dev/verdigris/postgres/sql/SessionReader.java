@@ -42,7 +42,28 @@ final class SessionReader {
       case "RESET" -> reset();
       case "DISCARD" -> new PostgresCommand.Discard(nameAfter(1).toUpperCase(Locale.ROOT));
       case "DEALLOCATE" -> deallocate();
+      case "PRAGMA" -> script.is(1, "FOREIGN_KEYS") ? foreignKeys() : null;
       default -> null;
+    };
+  }
+
+  private PostgresCommand foreignKeys() {
+    script.skip(2);
+    if (script.atEnd()) {
+      return new PostgresCommand.ForeignKeys(null);
+    }
+    boolean isParenthesized = script.accept("(");
+    if (!isParenthesized) {
+      script.expect("=");
+    }
+    String value = script.value();
+    if (isParenthesized) {
+      script.expect(")");
+    }
+    return switch (value.toLowerCase(Locale.ROOT)) {
+      case "on", "true", "yes", "1" -> new PostgresCommand.ForeignKeys(true);
+      case "off", "false", "no", "0" -> new PostgresCommand.ForeignKeys(false);
+      default -> new PostgresCommand.Unsupported("PRAGMA foreign_keys must be ON or OFF", "22023");
     };
   }
 

@@ -4,6 +4,7 @@ import dev.verdigris.access.Identity;
 import dev.verdigris.component.SqlAccess;
 import dev.verdigris.postgres.backend.Interruption;
 import dev.verdigris.postgres.error.PgException;
+import dev.verdigris.postgres.error.SqlStates;
 import dev.verdigris.store.ClientSql;
 import dev.verdigris.store.Commit;
 import dev.verdigris.store.InteractiveTransaction;
@@ -50,6 +51,9 @@ public final class Transaction {
   private State state = State.NONE;
   private @Nullable InteractiveTransaction writeTransaction;
   private int schemaChanges;
+
+  /// Whether the session has turned foreign keys off, outside a transaction.
+  private boolean ignoresForeignKeys;
 
   /// The savepoints created before the first write.
   private final List<String> earlySavepoints = new ArrayList<>();
@@ -114,7 +118,12 @@ public final class Transaction {
   /// @param isOnlyStatement whether it is the only statement of its transaction
   public <T extends @Nullable Object> T write(
       InteractiveTransaction.Step<T> unrestricted, boolean isOnlyStatement) {
-    var step = new RestrictedStep<T>(unrestricted, user.get(), needsReplicas.getAsBoolean());
+    if (ignoresForeignKeys) {
+      requireAllTables();
+    }
+    var step =
+        new RestrictedStep<T>(
+            unrestricted, user.get(), needsReplicas.getAsBoolean(), ignoresForeignKeys);
     if (isOnlyStatement && state == State.NONE) {
       return writeAutocommit(step);
     }
@@ -129,6 +138,40 @@ public final class Transaction {
       }
     }
     return writeTransaction.run(interruption.deadline(), step);
+  }
+
+  /// Returns the session's setting, which an open transaction may have overridden.
+  public boolean enforcesForeignKeys() {
+    return !ignoresForeignKeys;
+  }
+
+  /// Runs `PRAGMA foreign_keys`. Inside an explicit transaction, it applies only to that one.
+  public void setForeignKeys(boolean isEnforced) {
+    if (!isEnforced) {
+      requireAllTables();
+    } else if (isOpen() && ignoresForeignKeys) {
+      throw new PgException(
+          "25001", "foreign keys cannot be turned on inside a transaction; do it after COMMIT");
+    }
+    if (!isOpen()) {
+      ignoresForeignKeys = !isEnforced;
+    }
+    if (isEnforced ? hasWritten() && !user.get().isLimitedToTables() : isOpen()) {
+      write(new ForeignKeysStep(isEnforced), false);
+    }
+  }
+
+  /// Makes later transactions enforce foreign keys.
+  public void resetForeignKeys() {
+    ignoresForeignKeys = false;
+  }
+
+  private void requireAllTables() {
+    if (user.get().isLimitedToTables()) {
+      throw new PgException(
+          SqlStates.NO_PERMISSION,
+          "permission denied: a user who is limited to some tables cannot turn foreign keys off");
+    }
   }
 
   /// Runs `work` on the writer thread if the transaction has written; otherwise does nothing.
@@ -276,12 +319,18 @@ public final class Transaction {
 
   /// Applies the grants that the client has when it sends a statement.
   private record RestrictedStep<T extends @Nullable Object>(
-      InteractiveTransaction.Step<T> step, Identity user, boolean needsReplicas)
+      InteractiveTransaction.Step<T> step,
+      Identity user,
+      boolean needsReplicas,
+      boolean ignoresForeignKeys)
       implements InteractiveTransaction.Step<T> {
     @Override
     public T run(LocalSession session) {
       SqlAccess.restrict(session, user);
       session.requireReplicatedTables(needsReplicas);
+      if (ignoresForeignKeys) {
+        session.disableForeignKeys();
+      }
       return step.run(session);
     }
 

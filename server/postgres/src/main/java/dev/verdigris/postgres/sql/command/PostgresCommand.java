@@ -127,6 +127,11 @@ public sealed interface PostgresCommand {
   /// @param name the setting in lowercase; `all` for `SHOW ALL`
   record Show(String name) implements PostgresCommand {}
 
+  /// `PRAGMA foreign_keys`, which lasts for the session as in SQLite.
+  ///
+  /// @param isEnforced null if the statement only reads the setting
+  record ForeignKeys(@Nullable Boolean isEnforced) implements PostgresCommand {}
+
   /// @param name null for `ALL`
   record Reset(@Nullable String name) implements PostgresCommand {}
 
