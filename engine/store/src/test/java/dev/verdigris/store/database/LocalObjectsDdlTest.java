@@ -70,7 +70,7 @@ class LocalObjectsDdlTest {
   void rebuildInSeveralTransactionsAppliesInAnyOrder(String order) {
     var steps = new ArrayList<List<Changeset>>();
     for (String statement : rebuild("total")) {
-      steps.add(run(writer, KEYS_OFF, statement));
+      steps.add(statement.equals(KEYS_OFF) ? List.of() : run(writer, KEYS_OFF, statement));
     }
 
     order.chars().forEach(step -> peer.apply(steps.get(step - '0')));
