@@ -20,11 +20,19 @@ final class ChangePublisher {
   /// The limit on the events of each of those writes.
   private static final int DIRECT_BYTES_MAX = 16 << 10;
 
-  private static final Comparator<RowChange> EVENT_ORDER =
-      Comparator.comparing((RowChange change) -> change.type() == EventJson.ChangeType.DELETE)
-          .thenComparingLong(RowChange::row);
+  /// The size from which events continue in another array. Most parts then fit one write to a client.
+  private static final int PART_BYTES = EventStream.BATCH_BYTES - 4096;
 
-  private record Batch(EventChannel channel, byte[] lines, long lastChange, boolean endsBatch) {}
+  private static final Comparator<RowChange> EVENT_ORDER =
+      (one, other) -> {
+        int byType =
+            Boolean.compare(
+                one.type() == EventJson.ChangeType.DELETE,
+                other.type() == EventJson.ChangeType.DELETE);
+        return byType == 0 ? Long.compare(one.row(), other.row()) : byType;
+      };
+
+  private record Batch(EventChannel channel, List<EventChannel.Part> parts, boolean endsBatch) {}
 
   private final ResultWriter results;
   private final ChangeHistory history;
@@ -43,20 +51,35 @@ final class ChangePublisher {
   /// @return false if a changed row was missing from the stored result, which is then inconsistent
   ///     and needs a full re-evaluation
   boolean add(LiveQuery query, List<Difference> differences, boolean isLast) {
-    var changes = new ArrayList<RowChange>(differences.size());
+    boolean isBulk = differences.size() >= ResultWriter.BATCH_CHANGES;
+    if (isBulk) {
+      results.beginBulk(query.number());
+    }
+    var changes = new ArrayList<RowChange>();
+    var unwritten = new ArrayList<RowChange>();
     boolean isConsistent = true;
     for (Difference difference : differences) {
-      RowChange change = resolve(query, difference);
+      long row = isBulk ? rowInBulk(query, difference) : difference.row();
+      RowChange change = resolve(query, difference, row);
       if (change == null) {
         isConsistent = false;
-        continue;
-      }
-      if (isUnpublishedMove(query, difference, change)) {
+      } else if (isUnpublishedMove(query, difference, change)) {
         query.markUnpublishedMove();
+        results.changeRow(query.number(), change);
+      } else if (isBulk && (row != 0 || !difference.existedBefore())) {
+        unwritten.add(change);
       } else {
         changes.add(change);
+        results.changeRow(query.number(), change); // The next lookup of its key must see this.
       }
-      results.changeRow(query.number(), change);
+    }
+    if (isBulk) {
+      unwritten.sort(EVENT_ORDER);
+      results.changeRows(query.number(), unwritten, isLast && query.isOpen());
+      changes.addAll(unwritten);
+    }
+    if (changes.size() > unwritten.size()) {
+      changes.sort(EVENT_ORDER);
     }
     boolean endsBatch = isLast && isConsistent;
     if (query.isOpen() && (!changes.isEmpty() || endsBatch && query.isMidBatch())) {
@@ -64,6 +87,13 @@ final class ChangePublisher {
       query.setMidBatch(!endsBatch);
     }
     return isConsistent;
+  }
+
+  /// Returns the ID of the changed row if its key determines it, and otherwise 0.
+  private long rowInBulk(LiveQuery query, Difference difference) {
+    return difference.before() == null
+        ? difference.row()
+        : results.findUnique(query.number(), difference.key());
   }
 
   /// Returns whether only the sort key of a row changes, and the subscribers do not receive it.
@@ -80,21 +110,25 @@ final class ChangePublisher {
 
   /// Queues the events of a table, which are not stored.
   void add(TableUpdates table, byte[] lines) {
-    unpublished.add(new Batch(table.channel(), lines, table.nextBatch(), true));
+    unpublished.add(
+        new Batch(table.channel(), List.of(new EventChannel.Part(lines, table.nextBatch())), true));
   }
 
   /// Passes the queued events to the subscribers, once they would survive a process crash.
   void publish() {
     if (!unpublished.isEmpty()) {
       if (!results.isRecoverable()) {
-        results.commit();
+        results.commitChanges();
       }
       boolean isSmall = isSmall();
       for (Batch batch : unpublished) {
-        if (isSmall) {
-          batch.channel().publishAndSend(batch.lines(), batch.lastChange(), batch.endsBatch());
+        EventChannel.Part first = batch.parts().getFirst();
+        if (batch.parts().size() > 1) {
+          batch.channel().publishInParts(batch.parts(), batch.endsBatch());
+        } else if (isSmall) {
+          batch.channel().publishAndSend(first.lines(), first.lastChange(), batch.endsBatch());
         } else {
-          batch.channel().publish(batch.lines(), batch.lastChange(), batch.endsBatch());
+          batch.channel().publish(first.lines(), first.lastChange(), batch.endsBatch());
         }
       }
       unpublished.clear();
@@ -105,15 +139,18 @@ final class ChangePublisher {
     int sends = 0;
     for (Batch batch : unpublished) {
       sends += batch.channel().subscriberCount();
-      if (sends > DIRECT_SENDS_MAX || batch.lines().length > DIRECT_BYTES_MAX) {
+      if (sends > DIRECT_SENDS_MAX
+          || batch.parts().size() > 1
+          || batch.parts().getFirst().lines().length > DIRECT_BYTES_MAX) {
         return false;
       }
     }
     return true;
   }
 
+  /// @param knownRow the ID of the changed row; 0 if it is new or must be looked up
   /// @return null if the changed row is not in the stored result
-  private @Nullable RowChange resolve(LiveQuery query, Difference difference) {
+  private @Nullable RowChange resolve(LiveQuery query, Difference difference, long knownRow) {
     long key = difference.key();
     byte[] cells = difference.after();
     if (!difference.existedBefore()) {
@@ -121,7 +158,7 @@ final class ChangePublisher {
           EventJson.ChangeType.INSERT, query.nextRow(), key, Objects.requireNonNull(cells));
     }
     byte[] old = difference.before();
-    long row = old == null ? difference.row() : results.find(query.number(), key, old);
+    long row = knownRow == 0 && old != null ? results.find(query.number(), key, old) : knownRow;
     if (row == 0) {
       return null;
     }
@@ -137,15 +174,22 @@ final class ChangePublisher {
   }
 
   private void log(LiveQuery query, List<RowChange> changes, boolean endsBatch) {
-    changes.sort(EVENT_ORDER);
+    results.appendChanges(query, query.lastChange() + 1, changes);
     json.clear();
+    var parts = new ArrayList<EventChannel.Part>(1);
+    long historyBytes = 0;
     for (RowChange change : changes) {
-      long id = query.nextChange();
-      results.appendChange(query, id, change);
-      history.count(query, ResultTables.changeBytes(change.cells().length));
-      EventJson.change(json, query, change.type(), change.row(), change.cells(), id);
+      if (json.length() >= PART_BYTES) {
+        parts.add(new EventChannel.Part(json.toByteArray(), query.lastChange()));
+        json.clear();
+      }
+      historyBytes += ResultTables.changeBytes(change.cells().length);
+      EventJson.change(
+          json, query, change.type(), change.row(), change.cells(), query.nextChange());
     }
-    unpublished.add(new Batch(query.channel(), json.toByteArray(), query.lastChange(), endsBatch));
+    parts.add(new EventChannel.Part(json.toByteArray(), query.lastChange()));
+    history.count(query, historyBytes);
+    unpublished.add(new Batch(query.channel(), parts, endsBatch));
     if (json.array().length > RETAINED_BUFFER_BYTES_MAX) {
       json = new JsonBytes();
     }

@@ -69,6 +69,9 @@ final class EventChannel {
     record End(byte @Nullable [] line) implements PollResult {}
   }
 
+  /// A part of the events that are published together.
+  record Part(byte[] lines, long lastChange) {}
+
   private static final PollResult EMPTY = new PollResult.Empty();
 
   private final ArrayList<Cursor> cursors = new ArrayList<>(1);
@@ -77,6 +80,11 @@ final class EventChannel {
   private long countedBytes;
   private Entry newest;
   private long lastBatchEnd = NO_BATCH_END;
+
+  /// The end position and size of the last events that were published in parts and are buffered.
+  private long bulkEnd;
+
+  private long bulkBytes;
   private boolean open;
   private boolean ended;
   private byte @Nullable [] lastLine;
@@ -116,6 +124,25 @@ final class EventChannel {
     append(lines, lastChange, endsBatch).forEach(Runnable::run);
   }
 
+  /// Like [#publish], for many events at once. No subscriber could have read them sooner, so they do
+  /// not count as its lag if they need at most half of the free memory for events.
+  void publishInParts(List<Part> parts, boolean endsBatch) {
+    List<Runnable> wakeups;
+    synchronized (this) {
+      long start = newest.position;
+      for (int i = 0; i < parts.size(); i++) {
+        link(parts.get(i).lines(), parts.get(i).lastChange(), endsBatch && i == parts.size() - 1);
+      }
+      long bytes = newest.position - start;
+      if (bytes <= bufferedBytes.availableBytes() / 2) {
+        bulkEnd = newest.position;
+        bulkBytes = bytes;
+      }
+      wakeups = evictLagging(0);
+    }
+    wakeups.forEach(Runnable::run);
+  }
+
   /// Like [#publish], but lets each [EventStream.Sender] send on the calling thread.
   void publishAndSend(byte[] lines, long lastChange, boolean endsBatch) {
     for (Runnable wake : append(lines, lastChange, endsBatch)) {
@@ -129,15 +156,29 @@ final class EventChannel {
 
   /// @return the callbacks of the subscribers that were waiting
   private synchronized List<Runnable> append(byte[] lines, long lastChange, boolean endsBatch) {
+    link(lines, lastChange, endsBatch);
+    return evictLagging(lines.length);
+  }
+
+  private void link(byte[] lines, long lastChange, boolean endsBatch) {
     var appended = new Entry(lastChange, newest.position + lines.length, endsBatch);
     lastBatchEnd = endsBatch ? lastChange : lastBatchEnd;
     newest.lines = lines;
     newest.next = appended;
     newest = appended;
-    long lagMax = bufferedBytes.availableBytes() < 0 ? lines.length : lagBytesMax;
+  }
+
+  /// @param lagBytesMin the lag that is allowed even without free memory
+  /// @return the callbacks of the subscribers that were waiting
+  private List<Runnable> evictLagging(int lagBytesMin) {
+    boolean hasMemory = bufferedBytes.availableBytes() >= 0;
     for (Cursor cursor : cursors) {
-      if (cursor.entry != null && appended.position - cursor.entry.position > lagMax) {
-        cursor.entry = null;
+      if (cursor.entry != null) {
+        long position = cursor.entry.position;
+        long lagMax = hasMemory ? lagBytesMax + (position < bulkEnd ? bulkBytes : 0) : lagBytesMin;
+        if (newest.position - position > lagMax) {
+          cursor.entry = null;
+        }
       }
     }
     updateBufferedBytes();

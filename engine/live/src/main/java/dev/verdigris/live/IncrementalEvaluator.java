@@ -14,8 +14,8 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Computes how written rows changed the results of one [Plan], following the steps documented
@@ -25,22 +25,22 @@ final class IncrementalEvaluator {
   private final Plan plan;
   private final Snapshot before;
   private final Snapshot after;
-  private final Predicate<List<SqlValue>> hasSubscribers;
+  private final Set<List<SqlValue>> subscribed;
   private final List<Set<List<SqlValue>>> keys;
 
   /// @param statements limits the statements; null if the snapshots are [restricted][Snapshot#restrict]
-  /// @param hasSubscribers whether a live query with the given routing values exists
+  /// @param subscribed the routing values of the live queries
   IncrementalEvaluator(
       @Nullable StatementRegistry statements,
       Plan plan,
       Snapshot before,
       Snapshot after,
-      Predicate<List<SqlValue>> hasSubscribers) {
+      Set<List<SqlValue>> subscribed) {
     this.statements = statements;
     this.plan = plan;
     this.before = before;
     this.after = after;
-    this.hasSubscribers = hasSubscribers;
+    this.subscribed = subscribed;
     this.keys = new ArrayList<>(plan.partitions().size());
     for (int i = 0; i < plan.partitions().size(); i++) {
       keys.add(new LinkedHashSet<>());
@@ -71,7 +71,7 @@ final class IncrementalEvaluator {
       if (rows != null) {
         for (List<SqlValue> key : found) {
           List<SqlValue> routingValues = routingValues(key);
-          if (hasSubscribers.test(routingValues)) {
+          if (subscribed.contains(routingValues)) {
             affected
                 .computeIfAbsent(routingValues, _ -> new ArrayList<>())
                 .add(new Slice(rows, key));
@@ -93,19 +93,49 @@ final class IncrementalEvaluator {
         }
       }
       case Probe.Always _ -> found.add(List.of());
-      case Probe.Lookup(var sql, _) -> {
-        int columns = plan.partitions().get(probe.partition()).keyColumns();
+      case Probe.Lookup(var sql, _, boolean keepsKey) -> {
+        ResultPartition target = plan.partitions().get(probe.partition());
         for (List<SqlValue> key : from) {
-          lookUp(before, sql, key, columns, found);
-          lookUp(after, sql, key, columns, found);
+          if (keepsKey && subscribed.size() == 1) {
+            addIfNotEmpty(target, key, found);
+          } else {
+            lookUp(before, sql, key, target, found);
+            lookUp(after, sql, key, target, found);
+          }
         }
       }
     }
   }
 
+  /// With only one list of routing values, one row shows that the slice is affected. A lookup would
+  /// read all rows that join with the key, such as all machines of a host.
+  private void addIfNotEmpty(
+      ResultPartition target, List<SqlValue> key, Set<List<SqlValue>> found) {
+    String sql = Objects.requireNonNull(target.rows()).sql();
+    var routedKey = new ArrayList<>(subscribed.iterator().next());
+    routedKey.addAll(key);
+    if (before.hasRow(statements, sql, routedKey) || after.hasRow(statements, sql, routedKey)) {
+      found.add(routedKey);
+    }
+  }
+
+  /// One row can join with very many, so keys that no query needs are dropped at once.
   private void lookUp(
-      Snapshot snapshot, String sql, List<SqlValue> key, int columns, Set<List<SqlValue>> found) {
-    snapshot.read(statements, sql, key, row -> found.add(Snapshot.values(row, columns)));
+      Snapshot snapshot,
+      String sql,
+      List<SqlValue> key,
+      ResultPartition target,
+      Set<List<SqlValue>> found) {
+    boolean isLast = target.rows() != null && target.onward().isEmpty();
+    snapshot.read(
+        statements,
+        sql,
+        key,
+        row -> {
+          if (!isLast || subscribed.contains(Snapshot.values(row, plan.routingValueCount()))) {
+            found.add(Snapshot.values(row, target.keyColumns()));
+          }
+        });
   }
 
   private List<SqlValue> routingValues(List<SqlValue> key) {
@@ -139,6 +169,9 @@ final class IncrementalEvaluator {
 
   /// Limits the memory of the rows that are read.
   static final class MemoryBudget {
+    /// The charge for a row besides its cells, so that the objects of many tiny rows count too.
+    private static final int ROW_BYTES = 40;
+
     private long bytesLeft;
 
     MemoryBudget(long bytes) {
@@ -146,7 +179,7 @@ final class IncrementalEvaluator {
     }
 
     private void charge(ResultRow row) {
-      bytesLeft -= row.cells().length;
+      bytesLeft -= ROW_BYTES + row.cells().length;
       if (bytesLeft < 0) {
         throw new BudgetExceededException();
       }

@@ -131,7 +131,8 @@ final class InlineEvaluation {
       Snapshot after,
       IncrementalEvaluator.MemoryBudget budget) {
     long started = System.nanoTime();
-    var evaluator = new IncrementalEvaluator(null, template.plan(), before, after, template::has);
+    var evaluator =
+        new IncrementalEvaluator(null, template.plan(), before, after, template.routingValues());
     for (String table : touched.tables()) {
       evaluator.addTouched(table, touched.keys(table));
     }

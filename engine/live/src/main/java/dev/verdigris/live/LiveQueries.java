@@ -224,6 +224,20 @@ public final class LiveQueries implements AutoCloseable {
       Start start,
       StatementOrigin origin,
       BooleanSupplier isDisconnected) {
+    return subscribe(sql, expander, start, origin, false, isDisconnected);
+  }
+
+  /// Like [#subscribe(String, Function, Start, StatementOrigin, BooleanSupplier)].
+  ///
+  /// @param isDurable whether the caller will call [#makeDurable]. A new query then needs no further
+  ///     commit for that
+  public Subscription subscribe(
+      String sql,
+      Function<Statement, String> expander,
+      Start start,
+      StatementOrigin origin,
+      boolean isDurable,
+      BooleanSupplier isDisconnected) {
     String expanded = expanded(sql, expander);
     boolean needsSortKeys = start instanceof Start.InBatches && Planner.isOrdered(sql);
     String text = needsSortKeys ? LiveQuery.SORT_KEYS_PREFIX + expanded : expanded;
@@ -237,7 +251,8 @@ public final class LiveQueries implements AutoCloseable {
     }
     Session current = session;
     while (true) {
-      LiveQuery query = current.registry.find(text, () -> create(current, text, start, origin));
+      LiveQuery query =
+          current.registry.find(text, () -> create(current, text, start, origin, isDurable));
       var stream = new QueryStream(query, current.live, current.readers, start);
       if (current.registry.addSubscriber(query, stream)) {
         awaitAccepted(current, query, stream, start, isDisconnected);
@@ -261,7 +276,8 @@ public final class LiveQueries implements AutoCloseable {
     }
   }
 
-  private LiveQuery create(Session current, String text, Start start, StatementOrigin origin) {
+  private LiveQuery create(
+      Session current, String text, Start start, StatementOrigin origin, boolean isDurable) {
     if (start.isResume()) {
       throw new SubscriptionRejectedException(
           Reason.NOT_FOUND,
@@ -283,6 +299,9 @@ public final class LiveQueries implements AutoCloseable {
             origin,
             config.nanoClock().getAsLong(),
             current.registry.bufferedBytes());
+    if (isDurable) {
+      query.markDurable();
+    }
     current.live.submit(engine -> engine.queries().start(query));
     return query;
   }

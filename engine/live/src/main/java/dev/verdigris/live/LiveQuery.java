@@ -76,7 +76,7 @@ final class LiveQuery {
   }
 
   /// Restores a query that was loaded from disk at startup.
-  LiveQuery(ResultWriter.StoredQuery stored, MemoryAccount bufferedBytes) {
+  LiveQuery(ResultLoader.StoredQuery stored, MemoryAccount bufferedBytes) {
     this.id = stored.id();
     this.subscriptionId = id;
     this.isRestored = true;
@@ -112,7 +112,7 @@ final class LiveQuery {
     return isRestored;
   }
 
-  /// Returns whether this ID is known to survive a power failure.
+  /// Returns whether all that is sent under this ID is known to survive a power failure.
   boolean isSynced(UUID subscription) {
     return subscription.equals(syncedId);
   }

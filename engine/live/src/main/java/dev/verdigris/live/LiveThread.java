@@ -10,6 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -71,10 +72,9 @@ final class LiveThread implements FeedListener, AutoCloseable {
       engine.load();
       while (!closed) {
         signaled = false;
-        Consumer<LiveEngine> task = tasks.poll();
-        while (task != null) {
-          task.accept(engine);
-          task = tasks.poll();
+        // Tasks that arrive meanwhile wait, so that a fast producer cannot hold off the step.
+        for (int queued = tasks.size(); queued > 0; queued--) {
+          tasks.remove().accept(engine);
         }
         long wait = engine.step();
         if (wait > 0 && !signaled && !closed) {
@@ -127,12 +127,22 @@ final class LiveThread implements FeedListener, AutoCloseable {
   ///
   /// @throws BlockingReply.StoppedException if the thread stops first
   <R> R call(Function<LiveEngine, R> task) {
+    return request(task, LiveEngine::afterCommit).get(this::isEnded);
+  }
+
+  /// Submits a task, and returns a reply that completes when it has run, without a commit.
+  <R> BlockingReply<R> request(Function<LiveEngine, R> task) {
+    return request(task, (_, complete) -> complete.run());
+  }
+
+  private <R> BlockingReply<R> request(
+      Function<LiveEngine, R> task, BiConsumer<LiveEngine, Runnable> scheduleReply) {
     var reply = new BlockingReply<R>();
     submit(
         engine -> {
           try {
             R result = task.apply(engine);
-            engine.afterCommit(() -> reply.complete(result));
+            scheduleReply.accept(engine, () -> reply.complete(result));
           } catch (SubscriptionRejectedException | StoreException rejection) {
             reply.fail(rejection); // Nothing was changed.
           } catch (RuntimeException | Error e) {
@@ -140,7 +150,7 @@ final class LiveThread implements FeedListener, AutoCloseable {
             throw e;
           }
         });
-    return reply.get(this::isEnded);
+    return reply;
   }
 
   @Override

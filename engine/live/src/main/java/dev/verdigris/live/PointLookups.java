@@ -55,7 +55,7 @@ final class PointLookups {
 
   private static void addLookups(List<Probe> probes, Set<String> statements) {
     for (Probe probe : probes) {
-      if (probe instanceof Probe.Lookup(var sql, _)) {
+      if (probe instanceof Probe.Lookup(var sql, _, _)) {
         statements.add(sql);
       }
     }

@@ -58,7 +58,8 @@ final class QueryCompiler implements Authorizer {
   private final Snapshot snapshot;
   private final FullScanDetector scanDetector;
   private final Map<Set<String>, Catalog> catalogs = new HashMap<>();
-  private long catalogVersion;
+  private final CompiledQueryCache compiledQueries = new CompiledQueryCache();
+  private long cachedSchemaVersion;
   private final Set<String> tablesRead = new LinkedHashSet<>();
   private boolean isAuthorizing;
   private @Nullable SubscriptionRejectedException rejection;
@@ -78,16 +79,27 @@ final class QueryCompiler implements Authorizer {
   /// @throws SubscriptionRejectedException if the query cannot be a live query
   /// @throws SqliteException if it does not compile
   Compiled compile(String sql) {
+    requireUnprotected(sql);
     snapshot.begin();
     try {
-      return compileInSnapshot(sql);
+      if (snapshot.schemaVersion() != cachedSchemaVersion) {
+        catalogs.clear();
+        scanDetector.clear();
+        compiledQueries.clear();
+        cachedSchemaVersion = snapshot.schemaVersion();
+      }
+      Compiled compiled = compiledQueries.find(sql);
+      if (compiled == null) {
+        compiled = compileInSnapshot(sql);
+        compiledQueries.add(sql, compiled);
+      }
+      return compiled;
     } finally {
       snapshot.end();
     }
   }
 
   private Compiled compileInSnapshot(String sql) {
-    requireUnprotected(sql);
     tablesRead.clear();
     rejection = null;
     byte[] columns;
@@ -148,10 +160,8 @@ final class QueryCompiler implements Authorizer {
   }
 
   private Catalog catalog(Set<String> tables) {
-    if (snapshot.schemaVersion() != catalogVersion || catalogs.size() >= CATALOGS_MAX) {
+    if (catalogs.size() >= CATALOGS_MAX) {
       catalogs.clear();
-      scanDetector.clear();
-      catalogVersion = snapshot.schemaVersion();
     }
     return catalogs.computeIfAbsent(tables, names -> Catalog.read(snapshot.connection(), names));
   }

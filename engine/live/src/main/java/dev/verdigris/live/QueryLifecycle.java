@@ -89,7 +89,7 @@ final class QueryLifecycle {
 
   /// Starts the stored queries.
   void load() {
-    for (ResultWriter.StoredQuery stored : results.load()) {
+    for (ResultLoader.StoredQuery stored : new ResultLoader(results).load()) {
       var query = new LiveQuery(stored, registry.bufferedBytes());
       query.setIdleSince(nanoClock.getAsLong());
       registry.add(query);
@@ -118,6 +118,9 @@ final class QueryLifecycle {
     if (query.number() == 0) {
       query.admit(results.create(query.id(), query.sql(), compiled.columns()), compiled.columns());
       subscriptionIds.create(query);
+      if (query.isDurable() && results.isSynced()) {
+        query.markSynced(query.id()); // The ID is committed before any row is sent.
+      }
     } else if (!Arrays.equals(query.columns(), compiled.columns())) {
       query.setFailure(EventStream.Failure.CHANGES_LOST);
       end(query, "a schema change altered the columns of the result: subscribe again");
@@ -160,6 +163,9 @@ final class QueryLifecycle {
     if (isCurrent(run)) {
       addChanges(run.query(), differences, false);
       history.enforceLimit();
+      if (!run.query().isOpen()) {
+        results.applyBuffers(); // No client sees these rows yet, so they need no commit.
+      }
     }
     return true;
   }

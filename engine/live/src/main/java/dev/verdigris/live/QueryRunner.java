@@ -13,6 +13,7 @@ import dev.verdigris.store.TrackedStatement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Fully evaluates queries on its own thread and snapshot, both for the initial result and whenever
@@ -95,7 +96,9 @@ final class QueryRunner implements WorkerPool.Resources {
       Admission admission = new Admission.Outdated();
       while (admission instanceof Admission.Outdated) {
         QueryCompiler.Compiled compiled = compiler.compile(query.sql());
-        admission = live.call(engine -> engine.queries().admit(query, compiled));
+        Function<LiveEngine, Admission> admit = engine -> engine.queries().admit(query, compiled);
+        // The run reads the stored result, which must be committed unless the query is new.
+        admission = query.number() == 0 ? live.request(admit).get(live::isEnded) : live.call(admit);
       }
       if (admission instanceof Admission.Run run) {
         run(run);
@@ -187,7 +190,9 @@ final class QueryRunner implements WorkerPool.Resources {
   private void compare(Admission.Run run) {
     RowQuery all = run.all();
     var comparator = new ResultComparator();
-    stored.forEach(run.query().number(), comparator::addStored);
+    if (run.query().rows() > 0) {
+      stored.forEach(run.query().number(), comparator::addStored);
+    }
     var json = new JsonBytes();
     var batch = new Batch(run, comparator.isEmpty() ? INITIAL_BATCH_BYTES : BATCH_BYTES);
     var changed = new ArrayList<ResultRow>();
@@ -196,7 +201,7 @@ final class QueryRunner implements WorkerPool.Resources {
     try {
       for (long position = 0; rows.step(); position++) {
         ResultRow row = ResultRow.read(all, rows, json, position);
-        if (comparator.matchUnchanged(row.key(), row.cells())) {
+        if (!comparator.isEmpty() && comparator.matchUnchanged(row.key(), row.cells())) {
           continue;
         }
         if (comparator.isEmpty() || all.identityColumns() == 0) {
@@ -226,12 +231,14 @@ final class QueryRunner implements WorkerPool.Resources {
         : Difference.updated(storedRow, row.key(), row.cells());
   }
 
-  /// Differences that have not been passed to the engine yet.
+  /// Differences that have not been passed to the engine yet. The engine stores one batch while the
+  /// runner fills the next.
   private final class Batch {
     private final Admission.Run run;
     private final int bytesMax;
     private List<Difference> differences = new ArrayList<>();
     private long bytes;
+    private @Nullable BlockingReply<Boolean> previous;
 
     private Batch(Admission.Run run, int bytesMax) {
       this.run = run;
@@ -244,7 +251,10 @@ final class QueryRunner implements WorkerPool.Resources {
       bytes += DIFFERENCE_BYTES + (cells == null ? 0 : cells.length);
       if (bytes >= bytesMax) {
         List<Difference> full = drain();
-        live.call(engine -> engine.queries().applyBatch(run, full));
+        if (previous != null) {
+          previous.get(live::isEnded);
+        }
+        previous = live.request(engine -> engine.queries().applyBatch(run, full));
       }
     }
 

@@ -108,6 +108,9 @@ final class QueryStream extends EventChannel.Cursor {
             ? query.channel().batchEndAt(this, catchUpEnd)
             : EventChannel.NO_BATCH_END;
     if (end <= lastMarked) {
+      if (marksBatches && lines != null && catchUpEnd <= lastMarked) {
+        catchUpEnd = query.channel().lastBatchEnd(); // The rest may have to come from disk.
+      }
       return lines;
     }
     lastMarked = end;
@@ -141,7 +144,7 @@ final class QueryStream extends EventChannel.Cursor {
       case Start.Rows _ -> {
         if (!channel.isEnded()) {
           awaitCommitted(query.hasUnpublishedMoves() ? Long.MAX_VALUE : channel.lastChange());
-          ResultStreamBuffer found = readers.call(results -> results.rows(query));
+          ResultStreamBuffer found = readRows();
           rows = found;
           channel.moveTo(this, found.lastChange(), true);
         }
@@ -155,6 +158,17 @@ final class QueryStream extends EventChannel.Cursor {
           channel.moveTo(this, change, false);
         }
       }
+    }
+  }
+
+  private ResultStreamBuffer readRows() {
+    while (true) {
+      ResultStreamBuffer found =
+          readers.<@Nullable ResultStreamBuffer>call(results -> results.rows(query));
+      if (found != null) {
+        return found;
+      }
+      live.call(_ -> true);
     }
   }
 

@@ -3,9 +3,10 @@ package dev.verdigris.live;
 import dev.verdigris.live.plan.Plan;
 import dev.verdigris.model.SqlValue;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /// The live queries that differ only in their routing values, the literals that columns are
 /// compared with for equality. A write that affects none of them costs the same for one query as
@@ -15,7 +16,7 @@ import java.util.Map;
 final class QueryTemplate {
   private final Plan plan;
   private final boolean isBounded;
-  private final Map<List<SqlValue>, List<LiveQuery>> members = new HashMap<>();
+  private final Map<List<SqlValue>, List<LiveQuery>> members = new LinkedHashMap<>();
   private int size;
   private long spentNanos;
 
@@ -73,9 +74,9 @@ final class QueryTemplate {
     spentNanos = 0;
   }
 
-  /// Returns whether a member has the given routing values.
-  boolean has(List<SqlValue> routingValues) {
-    return members.containsKey(routingValues);
+  /// Returns a view of the members' routing values.
+  Set<List<SqlValue>> routingValues() {
+    return members.keySet();
   }
 
   /// Returns the members with the given routing values.

@@ -7,6 +7,7 @@ import dev.verdigris.sqlite.Statement;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /// Reads stored results and changes for streams that are starting or lagging. Confined to one
 /// thread.
@@ -82,11 +83,16 @@ final class ResultReader implements WorkerPool.Resources {
   ///
   /// The result is read completely before it is returned, so that a slow client cannot hold a
   /// snapshot open.
-  ResultStreamBuffer rows(LiveQuery query) {
+  ///
+  /// @return null if the rows [lag behind the changes][ResultWriter#commitChanges]
+  @Nullable ResultStreamBuffer rows(LiveQuery query) {
     long started = System.nanoTime();
     var out = new ResultStreamBuffer(directory, bytesInFiles);
     sql.control("BEGIN");
     try {
+      if (isIncomplete(query.number())) {
+        return null;
+      }
       long last = lastChange(query.number());
       Statement rows =
           sql.get(
@@ -113,6 +119,15 @@ final class ResultReader implements WorkerPool.Resources {
       throw e;
     } finally {
       sql.control("COMMIT");
+    }
+  }
+
+  private boolean isIncomplete(long query) {
+    Statement row = sql.get("SELECT 1 FROM query WHERE id = ?1 AND NOT complete");
+    try {
+      return row.bindLong(1, query).step();
+    } finally {
+      row.reset();
     }
   }
 

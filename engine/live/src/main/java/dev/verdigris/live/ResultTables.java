@@ -18,7 +18,8 @@ import java.util.List;
 ///
 /// All queries share one database, so that one commit covers every result that a transaction
 /// affects. A row's `key` is a hash of its identity, and `cells` holds its values as they are sent, and its sort key.
-/// A query that is not `complete` has not been published to any client. `last_change` and
+/// A query that is not `complete` has not been published to any client, unless it has changes: then
+/// its rows still include [some that those have deleted][ResultWriter#commitChanges]. `last_change` and
 /// `last_row` are the highest IDs assigned when changes were last pruned; the tables may contain
 /// higher ones. The newest changes may be only in the [ChangeJournal].
 final class ResultTables {

@@ -9,9 +9,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Row changes and published changes are buffered, and the latter are also appended to the
 /// [ChangeJournal]. Any other write applies the buffer first and begins a transaction, which
-/// [#commit] ends.
+/// [#commit] ends. Writes that no client can see yet are only [staged][#stage]: they join the next
+/// commit, because each commit may wait for the disk.
 final class ResultWriter implements AutoCloseable {
   /// The number of rows deleted per batch, which takes about a millisecond.
   static final int DELETE_BATCH_ROWS = 200;
@@ -35,14 +37,18 @@ final class ResultWriter implements AutoCloseable {
   /// The length of the journal at which a commit is due.
   private static final int BATCH_BYTES = ChangeJournal.FILE_BYTES / 2;
 
+  /// From this number of deleted rows, [#commitChanges] leaves them to a second commit.
+  static final int POSTPONED_DELETES_MIN = 1_024;
+
   private record BufferedRow(long query, RowChange change) {}
 
-  private record BufferedChange(LiveQuery query, long id, RowChange change) {}
+  private record BufferedChange(long query, long id, RowChange change) {}
 
   private record RowKey(long query, long key) {}
 
   private final Connection connection;
   private final PreparedStatements sql;
+  private final ResultRows rows;
   private final ChangeJournal journal;
 
   private final List<BufferedRow> bufferedRows = new ArrayList<>();
@@ -51,8 +57,11 @@ final class ResultWriter implements AutoCloseable {
   /// The last of [#bufferedRows] for each key.
   private final Map<RowKey, RowChange> lastByKey = new HashMap<>();
 
-  /// The queries that have changes in the open transaction.
-  private final List<LiveQuery> uncommitted = new ArrayList<>();
+  /// The queries that have buffered or uncommitted changes.
+  private final Set<LiveQuery> uncommitted = new HashSet<>();
+
+  /// The deletes that are in the history, but whose rows still exist, by query.
+  private final Map<Long, List<RowChange>> postponedDeletes = new HashMap<>();
 
   private boolean syncsChanges;
 
@@ -61,6 +70,7 @@ final class ResultWriter implements AutoCloseable {
 
   private boolean hasUnjournaledChanges;
   private boolean inTransaction;
+  private boolean hasDueWrites;
   private int walFrames;
   private int nextCheckpointFrames = ResultCheckpointer.CHECKPOINT_FRAMES;
   private boolean isCheckpointing;
@@ -71,99 +81,23 @@ final class ResultWriter implements AutoCloseable {
     syncsChanges = ResultTables.syncsChanges(connection);
     connection.afterCommit(this::onCommit);
     sql = new PreparedStatements(connection);
+    rows = new ResultRows(sql);
   }
 
-  /// A query as it is loaded at startup.
-  record StoredQuery(
-      long number,
-      UUID id,
-      String sql,
-      byte[] columns,
-      long lastChange,
-      long lastRow,
-      long rows,
-      long historyBytes) {}
-
-  /// Commits the changes that a crash has left in the journal, and loads the complete queries. The
-  /// rows of incomplete ones are left for cleanup.
-  List<StoredQuery> load() {
-    journal.entries().forEach(this::replay);
-    write("DELETE FROM query WHERE NOT complete").run();
-    write("DELETE FROM subscription WHERE query NOT IN (SELECT id FROM query)").run();
-    commit();
-    journal.clear();
-    Statement row =
-        sql.get(
-            """
-            SELECT id, uuid, sql, columns,
-                max(last_change,
-                    ifnull((SELECT max(c.id) FROM change c WHERE c.query = q.id), 0)),
-                max(last_row, ifnull((SELECT max(r.id) FROM row r WHERE r.query = q.id), 0),
-                    ifnull((SELECT max(c.row) FROM change c WHERE c.query = q.id), 0)),
-                (SELECT count(*) FROM row r WHERE r.query = q.id)
-            FROM query q WHERE complete ORDER BY id\
-            """);
-    var found = new ArrayList<StoredQuery>();
-    while (row.step()) {
-      found.add(
-          new StoredQuery(
-              row.columnLong(0),
-              UUID.fromString(text(row, 1)),
-              text(row, 2),
-              Objects.requireNonNull(row.columnBlob(3)),
-              row.columnLong(4),
-              row.columnLong(5),
-              row.columnLong(6),
-              historyBytes(row.columnLong(0))));
-    }
-    row.reset();
-    return found;
+  /// Returns the changes that a crash has left in the journal. The next [#commit] removes them.
+  List<ChangeJournal.Entry> journalEntries() {
+    return journal.entries();
   }
 
-  /// Applies a journal entry, unless it was committed just before the crash or its query has ended.
-  private void replay(ChangeJournal.Entry entry) {
-    Statement row =
-        write(
-            "SELECT id, max(last_change, ifnull((SELECT max(c.id) FROM change c "
-                + "WHERE c.query = q.id), 0)) FROM query q WHERE uuid = ?1");
-    row.bindText(1, entry.query().toString());
-    long query;
-    long lastChange;
-    try {
-      if (!row.step()) {
-        return;
-      }
-      query = row.columnLong(0);
-      lastChange = row.columnLong(1);
-    } finally {
-      row.reset();
-    }
-    if (entry.id() == lastChange + 1) {
-      writeRow(query, entry.change());
-      writeChange(query, entry.id(), entry.change());
-    } else if (entry.id() > lastChange) {
-      drop(query); // Published changes are lost, so their IDs must not be assigned again.
-    }
-  }
-
-  private long historyBytes(long query) {
-    Statement row = sql.get("SELECT length(cells) FROM change WHERE query = ?1");
-    row.bindLong(1, query);
-    long bytes = 0;
-    while (row.step()) {
-      bytes += ResultTables.changeBytes(row.columnLong(0));
-    }
-    row.reset();
-    return bytes;
-  }
-
-  private static String text(Statement row, int column) {
-    return Objects.requireNonNull(row.columnText(column));
+  /// Applies one of the [#journalEntries].
+  void replay(long query, ChangeJournal.Entry entry) {
+    changeRow(query, entry.change());
+    bufferedChanges.add(new BufferedChange(query, entry.id(), entry.change()));
   }
 
   /// @return the query's number, which is never reused
   long create(UUID id, String query, byte[] columns) {
-    write(
+    stage(
             "INSERT INTO query(uuid, sql, columns, complete, last_change, last_row) "
                 + "VALUES (?1, ?2, ?3, 0, 0, 0)")
         .bindText(1, id.toString())
@@ -182,30 +116,10 @@ final class ResultWriter implements AutoCloseable {
     lastByKey.put(new RowKey(query, change.key()), change);
   }
 
-  private void writeRow(long query, RowChange change) {
-    Statement statement =
-        switch (change.type()) {
-          case INSERT ->
-              sql.get("INSERT INTO row VALUES (?1, ?2, ?3, ?4)")
-                  .bindLong(3, change.key())
-                  .bindBlob(4, change.cells());
-          case UPDATE ->
-              sql.get("UPDATE row SET cells = ?3 WHERE query = ?1 AND id = ?2")
-                  .bindBlob(3, change.cells());
-          case DELETE -> sql.get("DELETE FROM row WHERE query = ?1 AND id = ?2");
-        };
-    statement.bindLong(1, query).bindLong(2, change.row()).run();
-  }
-
   /// Returns the cells of a row, or null if the row does not exist.
   byte @Nullable [] cells(long query, long row) {
-    Statement found = write("SELECT cells FROM row WHERE query = ?1 AND id = ?2");
-    found.bindLong(1, query).bindLong(2, row);
-    try {
-      return found.step() ? found.columnBlob(0) : null;
-    } finally {
-      found.reset();
-    }
+    applyAll();
+    return rows.cells(query, row);
   }
 
   /// Returns the ID of a row with this key and these cells, or 0 if there is none.
@@ -217,33 +131,68 @@ final class ResultWriter implements AutoCloseable {
       }
       applyBuffers(); // Another row has the same key.
     }
-    Statement found =
-        sql.get(
-            "SELECT id FROM row INDEXED BY row_key WHERE query = ?1 "
-                + "AND key = ?2 AND cells = ?3 ORDER BY id LIMIT 1");
-    found.bindLong(1, query).bindLong(2, key).bindBlob(3, cells);
-    try {
-      return found.step() ? found.columnLong(0) : 0;
-    } finally {
-      found.reset();
+    if (postponedDeletes.containsKey(query)) {
+      applyAll();
+    }
+    return rows.find(query, key, cells);
+  }
+
+  /// Must precede [#findUnique], which does not see buffered changes.
+  void beginBulk(long query) {
+    if (postponedDeletes.containsKey(query)) {
+      applyAll();
+    } else {
+      applyBuffers();
     }
   }
 
-  /// Adds a change to the history of a query. It may be published once it [#isRecoverable].
-  void appendChange(LiveQuery query, long id, RowChange change) {
-    bufferedChanges.add(new BufferedChange(query, id, change));
-    hasUnjournaledChanges =
-        hasUnjournaledChanges || syncsChanges || !journal.append(query.id(), id, change);
+  /// See [ResultRows#findUnique].
+  long findUnique(long query, long key) {
+    return rows.findUnique(query, key);
   }
 
-  private void writeChange(long query, long id, RowChange change) {
-    sql.get("INSERT INTO change VALUES (?1, ?2, ?3, ?4, ?5)")
-        .bindLong(1, query)
-        .bindLong(2, id)
-        .bindLong(3, change.type().number())
-        .bindLong(4, change.row())
-        .bindBlob(5, change.cells())
-        .run();
+  /// Writes changes of different rows to the current transaction, without buffering them.
+  ///
+  /// @param mayPostponeDeletes whether the caller will add the changes to the history
+  void changeRows(long query, List<RowChange> changes, boolean mayPostponeDeletes) {
+    beginBulk(query);
+    var inserted = new ArrayList<RowChange>();
+    var deleted = new ArrayList<RowChange>();
+    for (RowChange change : changes) {
+      switch (change.type()) {
+        case INSERT -> inserted.add(change);
+        case UPDATE -> rows.apply(query, change);
+        case DELETE -> deleted.add(change);
+      }
+    }
+    rows.insert(query, inserted);
+    if (mayPostponeDeletes && deleted.size() >= POSTPONED_DELETES_MIN) {
+      postponedDeletes.put(query, deleted);
+    } else {
+      deleted.forEach(change -> rows.apply(query, change));
+    }
+  }
+
+  /// Adds changes with consecutive IDs to the history of a query. They may be published once they
+  /// are [recoverable][#isRecoverable].
+  void appendChanges(LiveQuery query, long firstId, List<RowChange> changes) {
+    if (changes.isEmpty()) {
+      return;
+    }
+    uncommitted.add(query);
+    if (changes.size() >= BATCH_CHANGES) {
+      applyBuffers();
+      rows.addToHistory(query.number(), firstId, changes);
+      hasUnjournaledChanges = true;
+      return;
+    }
+    long id = firstId;
+    for (RowChange change : changes) {
+      bufferedChanges.add(new BufferedChange(query.number(), id, change));
+      hasUnjournaledChanges =
+          hasUnjournaledChanges || syncsChanges || !journal.append(query.id(), id, change);
+      id++;
+    }
   }
 
   /// Deletes a batch of a query's changes before `firstRetained`, oldest first.
@@ -321,30 +270,52 @@ final class ResultWriter implements AutoCloseable {
     return true;
   }
 
-  /// Returns a statement that runs in the current transaction.
+  /// Returns a statement that runs in the current transaction, whose commit is then due.
   Statement write(String text) {
-    applyBuffers();
+    hasDueWrites = true;
+    return stage(text);
+  }
+
+  /// Returns a statement that runs in the current transaction, without making its commit due.
+  Statement stage(String text) {
+    applyAll();
     return sql.get(text);
   }
 
-  /// Begins a transaction if none is open, and writes the buffered changes.
-  private void applyBuffers() {
+  /// Begins a transaction if none is open, and writes the buffered rows and changes to it, without
+  /// making its commit due.
+  void applyBuffers() {
     if (!inTransaction) {
       sql.control("BEGIN IMMEDIATE");
       inTransaction = true;
     }
     for (BufferedRow row : bufferedRows) {
-      writeRow(row.query(), row.change());
+      rows.apply(row.query(), row.change());
       lastByKey.remove(new RowKey(row.query(), row.change().key()));
     }
     bufferedRows.clear();
     for (BufferedChange change : bufferedChanges) {
-      writeChange(change.query().number(), change.id(), change.change());
-      if (change.id() == change.query().lastChange()) {
-        uncommitted.add(change.query());
-      }
+      rows.addToHistory(change.query(), change.id(), List.of(change.change()));
     }
     bufferedChanges.clear();
+  }
+
+  private void applyAll() {
+    applyBuffers();
+    postponedDeletes.forEach(
+        (query, deleted) -> {
+          deleted.forEach(change -> rows.apply(query, change));
+          setComplete(query, true);
+          hasDueWrites = true;
+        });
+    postponedDeletes.clear();
+  }
+
+  private void setComplete(long query, boolean isComplete) {
+    sql.get("UPDATE query SET complete = ?2 WHERE id = ?1")
+        .bindLong(1, query)
+        .bindLong(2, isComplete ? 1 : 0)
+        .run();
   }
 
   /// Returns whether commits are synced to disk. Changes then bypass the journal, which does not
@@ -376,25 +347,42 @@ final class ResultWriter implements AutoCloseable {
     return !hasUnjournaledChanges;
   }
 
-  /// Returns whether a transaction is open or the batch is full.
+  /// Returns whether a write must be committed or the batch is full.
   boolean isCommitDue() {
-    return inTransaction
+    return hasDueWrites
         || hasUnjournaledChanges
+        || !postponedDeletes.isEmpty()
         || bufferedRows.size() >= BATCH_CHANGES
         || journal.length() >= BATCH_BYTES;
   }
 
   /// Commits all writes, including the buffered ones.
   void commit() {
-    if (inTransaction || !bufferedRows.isEmpty()) {
-      applyBuffers();
-      sql.control("COMMIT");
-      inTransaction = false;
-      journal.clear();
-      hasUnjournaledChanges = false;
-      uncommitted.forEach(LiveQuery::markCommitted);
-      uncommitted.clear();
+    if (inTransaction || !bufferedRows.isEmpty() || !postponedDeletes.isEmpty()) {
+      applyAll();
+      endTransaction();
     }
+  }
+
+  /// Commits enough to make the appended changes [recoverable][#isRecoverable].
+  ///
+  /// Deleting many rows is a large part of what subscribers would wait for, and the history already
+  /// lists them. They are left to the next [#commit], which is then due. Until then their queries
+  /// are marked as incomplete.
+  void commitChanges() {
+    applyBuffers();
+    postponedDeletes.keySet().forEach(query -> setComplete(query, false));
+    endTransaction();
+  }
+
+  private void endTransaction() {
+    sql.control("COMMIT");
+    inTransaction = false;
+    hasDueWrites = false;
+    journal.clear();
+    hasUnjournaledChanges = false;
+    uncommitted.forEach(LiveQuery::markCommitted);
+    uncommitted.clear();
   }
 
   private void onCommit(int blocks) {

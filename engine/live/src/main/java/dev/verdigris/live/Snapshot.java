@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// A read-only connection to the main database that sees one consistent state from [#begin] to
@@ -135,16 +136,37 @@ final class Snapshot implements AutoCloseable {
       String sql,
       List<SqlValue> parameters,
       Consumer<Statement> consumer) {
+    run(
+        registry,
+        sql,
+        parameters,
+        rows -> {
+          while (rows.step()) {
+            consumer.accept(rows);
+          }
+          return true;
+        });
+  }
+
+  /// Like [#read], but only returns whether the query has a row.
+  boolean hasRow(@Nullable StatementRegistry registry, String sql, List<SqlValue> parameters) {
+    return run(registry, sql, parameters, Statement::step);
+  }
+
+  private boolean run(
+      @Nullable StatementRegistry registry,
+      String sql,
+      List<SqlValue> parameters,
+      Predicate<Statement> reader) {
     Statement rows = query(sql, parameters);
     if (registry == null) {
-      forEachRow(rows, consumer);
-      return;
+      return readAndReset(rows, reader);
     }
     try (TrackedStatement tracked = registry.begin(LiveQuery.NO_CLIENT, sql)) {
       tracked.attach(connection, StatementInfo.State.READING);
       reading = tracked;
       try {
-        forEachRow(rows, consumer);
+        return readAndReset(rows, reader);
       } finally {
         reading = null;
         tracked.detach();
@@ -152,11 +174,9 @@ final class Snapshot implements AutoCloseable {
     }
   }
 
-  private static void forEachRow(Statement rows, Consumer<Statement> consumer) {
+  private static boolean readAndReset(Statement rows, Predicate<Statement> reader) {
     try {
-      while (rows.step()) {
-        consumer.accept(rows);
-      }
+      return reader.test(rows);
     } finally {
       rows.reset();
     }

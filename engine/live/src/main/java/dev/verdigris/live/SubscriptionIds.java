@@ -66,9 +66,16 @@ final class SubscriptionIds {
     }
   }
 
-  /// Stores the first ID of a new query.
+  /// Stores the first ID of a new query. It is committed with the initial result, at the latest.
   void create(LiveQuery query) {
-    add(query, query.id(), ACTIVE);
+    results
+        .stage("INSERT INTO subscription VALUES (?1, ?2, ?3, ?4)")
+        .bindText(1, query.id().toString())
+        .bindLong(2, query.number())
+        .bindLong(3, ACTIVE)
+        .bindLong(4, query.isDurable() ? 1 : 0)
+        .run();
+    register(query, query.id(), ACTIVE);
     query.markIssued(query.id());
   }
 

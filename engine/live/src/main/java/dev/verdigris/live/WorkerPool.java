@@ -12,6 +12,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// A pool of platform threads that run jobs from a queue. Each thread has its own
 /// resources. Each of the first jobs starts a thread, so an unused pool costs nothing.
@@ -135,7 +136,7 @@ final class WorkerPool<T extends WorkerPool.Resources> implements AutoCloseable 
   /// Runs a job, waits for it, and returns its result or rethrows its failure.
   ///
   /// @throws BlockingReply.StoppedException if the pool is closed
-  <R> R call(Function<T, R> job) {
+  <R extends @Nullable Object> R call(Function<T, R> job) {
     var reply = new BlockingReply<R>();
     submit(resources -> reply.run(() -> job.apply(resources)));
     return reply.get(() -> closed && threads.isEmpty());

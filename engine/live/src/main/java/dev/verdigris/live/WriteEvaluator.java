@@ -150,7 +150,7 @@ final class WriteEvaluator {
               template.plan(),
               snapshots.before(),
               snapshots.after(),
-              template::has);
+              template.routingValues());
       touched.tables().forEach(table -> evaluator.addTouched(table, touched.keys(table)));
       evaluator
           .affectedSlices()
@@ -210,7 +210,7 @@ final class WriteEvaluator {
             template.plan(),
             entry.snapshot(),
             snapshots.after(),
-            query.routingValues()::equals);
+            Set.of(query.routingValues()));
     var differences = new ArrayList<Difference>();
     try {
       writtenDuringRun

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.verdigris.memory.MemoryAccount;
 import dev.verdigris.memory.MemoryPlan;
 import dev.verdigris.memory.MemoryUse;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /// Tests the limit on unread bytes that all channels share.
@@ -52,6 +53,33 @@ class BufferedBytesTest {
       quick.publish(new byte[700], i, true);
       assertThat(quick.poll(stream, NO_OP)).isInstanceOf(EventChannel.PollResult.Lines.class);
     }
+  }
+
+  @Test
+  void eventsInPartsCountAsLagOnlyIfMemoryIsShort() {
+    var channel = new EventChannel(0, true, 100, bufferedBytes);
+    TableStream stream = subscribe(channel);
+    channel.publishInParts(parts(200, 1), true);
+    channel.publish(new byte[100], 3, true);
+    assertThat(channel.poll(stream, NO_OP)).isInstanceOf(EventChannel.PollResult.Lines.class);
+    channel.updateBufferedBytes();
+    channel.publishInParts(parts(300, 4), true);
+    assertThat(channel.poll(stream, NO_OP)).isEqualTo(new EventChannel.PollResult.Evicted(3));
+  }
+
+  @Test
+  void evictsSubscriberThatStallsAfterEventsInParts() {
+    var channel = new EventChannel(0, true, 100, bufferedBytes);
+    TableStream stream = subscribe(channel);
+    channel.publishInParts(parts(200, 1), true);
+    channel.publish(new byte[101], 3, true);
+    assertThat(channel.poll(stream, NO_OP)).isEqualTo(new EventChannel.PollResult.Evicted(0));
+  }
+
+  private static List<EventChannel.Part> parts(int bytesEach, long firstChange) {
+    return List.of(
+        new EventChannel.Part(new byte[bytesEach], firstChange),
+        new EventChannel.Part(new byte[bytesEach], firstChange + 1));
   }
 
   @Test

@@ -13,8 +13,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -125,6 +128,68 @@ class ResultStorageTest {
     }
   }
 
+  private static List<RowChange> changes(EventJson.ChangeType type, int count) {
+    return LongStream.rangeClosed(1, count)
+        .mapToObj(row -> new RowChange(type, row, row, new byte[] {'1'}))
+        .toList();
+  }
+
+  @Test
+  void bulkLookupLeavesSharedKeysToTheComparisonOfCells() {
+    ResultTables.prepare(directory);
+    try (var results = new ResultWriter(directory)) {
+      results.changeRows(1, changes(EventJson.ChangeType.INSERT, 2), false);
+      results.changeRow(1, new RowChange(EventJson.ChangeType.INSERT, 3, 2, new byte[] {'2'}));
+      results.beginBulk(1);
+      assertThat(results.findUnique(1, 1)).isEqualTo(1);
+      assertThat(results.findUnique(1, 2)).isZero();
+    }
+  }
+
+  @Test
+  void newQueryAndItsRowsNeedNoCommitUntilItIsComplete() {
+    ResultTables.prepare(directory);
+    try (var results = new ResultWriter(directory)) {
+      long query = results.create(UUID.randomUUID(), ALL, new byte[] {'\n'});
+      results.changeRows(query, changes(EventJson.ChangeType.INSERT, 1_000), false);
+      assertThat(results.isCommitDue()).isFalse();
+      results.complete(query);
+      assertThat(results.isCommitDue()).isTrue();
+    }
+  }
+
+  @Test
+  void postponedDeletesHideTheResultFromReadersAndFromEarlierReleases() throws Exception {
+    int rows = ResultWriter.POSTPONED_DELETES_MIN;
+    try (var node = new LiveNode(directory, 1)) {
+      node.write("INSERT INTO tests SELECT value, 'a' FROM generate_series(0, " + rows + ")");
+      var subscriber = node.subscribe(ALL);
+      subscriber.lines();
+      var late = node.subscribe(ALL);
+      var lateRows = new FutureTask<>(late::next);
+      var completeWhilePublishing = new CompletableFuture<Long>();
+      subscriber
+          .events()
+          .next(
+              () -> {
+                Thread reader = Thread.ofPlatform().start(lateRows);
+                LiveNode.await().until(() -> !reader.isAlive() || isCallingEngine(reader));
+                completeWhilePublishing.complete(
+                    queryLong(node.results(), "SELECT complete FROM query"));
+              });
+      node.write("DELETE FROM tests WHERE id > 0");
+      assertThat(completeWhilePublishing.get(60, TimeUnit.SECONDS)).isZero();
+      assertThat(new String(lateRows.get(60, TimeUnit.SECONDS), UTF_8).lines())
+          .as("columns, one row and the end")
+          .hasSize(3);
+    }
+  }
+
+  private static boolean isCallingEngine(Thread thread) {
+    return Stream.of(thread.getStackTrace())
+        .anyMatch(frame -> frame.getClassName().equals(LiveThread.class.getName()));
+  }
+
   @Test
   @EnabledOnOs(OS.LINUX)
   void oversizedWalDelaysWriterAndIsTruncated() throws IOException {
@@ -163,17 +228,17 @@ class ResultStorageTest {
     }
   }
 
-  private List<ResultWriter.StoredQuery> recover() {
+  private List<ResultLoader.StoredQuery> recover() {
     ResultTables.prepare(directory);
     try (var results = new ResultWriter(directory)) {
-      return results.load();
+      return new ResultLoader(results).load();
     }
   }
 
   @Test
   void recoverySkipsChangesThatWereCommitted() {
     crashWithJournal(2, 1, 2, 3);
-    ResultWriter.StoredQuery query = recover().getFirst();
+    ResultLoader.StoredQuery query = recover().getFirst();
     assertThat(query.lastChange()).isEqualTo(3);
     assertThat(query.rows()).isEqualTo(1);
   }

@@ -124,6 +124,7 @@ final class SubscriptionHandler {
                 statement -> ExpandedQuery.of(statement, request),
                 start,
                 exchange.origin(StatementOrigin.Source.LIVE_QUERY),
+                needsDurability(exchange),
                 exchange::isDisconnected);
           } catch (SqlFailureException failure) {
             throw toHttpError(errorFormat, failure);
@@ -246,8 +247,7 @@ final class SubscriptionHandler {
     boolean isStreaming = false;
     try {
       Subscription subscription = opener.get();
-      // A heartbeat marks Verdigris's clients and browsers. Unlike Corrosion's, they start over.
-      if (heartbeat.isZero()) {
+      if (needsDurability(exchange)) {
         makeDurable(subscription, exchange);
       }
       if (!ReplicationWaits.after(exchange.head()).isEmpty()) {
@@ -278,6 +278,11 @@ final class SubscriptionHandler {
         streamPermits.release();
       }
     }
+  }
+
+  /// A heartbeat marks Verdigris's clients and browsers. Unlike Corrosion's, they start over.
+  private boolean needsDurability(Exchange exchange) {
+    return heartbeat(exchange).isZero();
   }
 
   private void makeDurable(Subscription subscription, Exchange exchange) {

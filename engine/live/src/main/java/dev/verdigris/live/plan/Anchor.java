@@ -56,7 +56,7 @@ record Anchor(
   /// Maps written rows through this partition to the `target` partition, whose key is `values`.
   void mapTo(PlanBuilder builder, int target, List<Expression> values, EqualityAnalysis equality) {
     addProbes(builder, equality);
-    addOnwardProbe(builder, target, values, equality);
+    builder.addOnward(partition, new Probe.Lookup(lookup(values, equality), target));
   }
 
   /// Maps written rows to the `target` partition, whose key is the routing columns followed by this
@@ -73,15 +73,14 @@ record Anchor(
     }
     var values = new ArrayList<>(routingColumns);
     values.addAll(key);
-    addOnwardProbe(builder, target, values, equality);
+    builder.addOnward(partition, new Probe.Lookup(lookup(values, equality), target, true));
   }
 
-  private void addOnwardProbe(
-      PlanBuilder builder, int target, List<Expression> values, EqualityAnalysis equality) {
+  /// Returns the query for `values` in the rows of one key.
+  private String lookup(List<Expression> values, EqualityAnalysis equality) {
     var conditions = new ArrayList<>(block.where());
     conditions.addAll(Terms.equalToParameters(key, 1));
     Select lookup = Terms.lookupQuery(values, block.select(List.of(), conditions));
-    builder.addOnward(
-        partition, new Probe.Lookup(InSubqueryRewriter.of(lookup, equality).sql(), target));
+    return InSubqueryRewriter.of(lookup, equality).sql();
   }
 }

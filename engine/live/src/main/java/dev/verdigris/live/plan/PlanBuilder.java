@@ -74,8 +74,8 @@ final class PlanBuilder {
                   case Probe.SameKey(int partition, var range) ->
                       new Probe.SameKey(newIndexes[partition], range);
                   case Probe.Always(int partition) -> new Probe.Always(newIndexes[partition]);
-                  case Probe.Lookup(String sql, int partition) ->
-                      new Probe.Lookup(sql, newIndexes[partition]);
+                  case Probe.Lookup(String sql, int partition, boolean keepsKey) ->
+                      new Probe.Lookup(sql, newIndexes[partition], keepsKey);
                 })
         .toList();
   }

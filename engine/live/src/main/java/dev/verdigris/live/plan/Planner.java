@@ -79,7 +79,7 @@ public final class Planner {
     Stream<String> lookups =
         probes.<String>mapMulti(
             (probe, into) -> {
-              if (probe instanceof Probe.Lookup(String lookup, _)) {
+              if (probe instanceof Probe.Lookup(String lookup, _, _)) {
                 into.accept(lookup);
               }
             });

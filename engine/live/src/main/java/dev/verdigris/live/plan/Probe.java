@@ -16,5 +16,11 @@ public sealed interface Probe {
   /// @param sql takes the key as `?1`, `?2`, ... and returns keys of the target partition in its
   ///     leading columns, possibly with duplicates and unaffected keys. If the partition has one
   ///     slice with an empty key, any returned row means that it is affected
-  record Lookup(String sql, int partition) implements Probe {}
+  /// @param keepsKey whether the query only finds routing values: each key that it returns consists
+  ///     of those and the given key, and selects a slice with rows
+  record Lookup(String sql, int partition, boolean keepsKey) implements Probe {
+    public Lookup(String sql, int partition) {
+      this(sql, partition, false);
+    }
+  }
 }

@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -97,6 +98,71 @@ class LiveCrashesTest {
     }
   }
 
+  /// Each write moves, removes or restores up to thousands of routes, as the failure of hosts does.
+  @ParameterizedTest
+  @MethodSource("seeds")
+  @Tag("long")
+  void clientsResumeAfterCrashDuringBulkChanges(long seed) throws Exception {
+    var random = new Random(seed);
+    List<String> schema =
+        List.of(
+            "CREATE TABLE hosts (id INTEGER PRIMARY KEY NOT NULL, up INTEGER, zone TEXT);CREATE"
+                + " TABLE machines (id INTEGER PRIMARY KEY NOT NULL, host INTEGER, app"
+                + " INTEGER);CREATE INDEX machines_host ON machines (host);");
+    String routes = "SELECT m.id, h.zone FROM machines m JOIN hosts h ON h.id = m.host WHERE h.up";
+    try (var nodes = new TwoNodes(directory.resolve("state.db"), schema)) {
+      nodes.writeLocally(
+          List.of(
+              "INSERT INTO hosts SELECT value, 1, 'a' FROM generate_series(0, 9)",
+              "INSERT INTO machines SELECT value, value % 10, value % 3 FROM generate_series(1,"
+                  + " 3000)"));
+      Path files = directory.resolve("live");
+      LiveQueries live = open(nodes, files);
+      try {
+        var clients = new ArrayList<Client>();
+        for (String rest :
+            List.of(" = 1", " AND m.app = 1", " AND m.app = 2", " ORDER BY h.zone")) {
+          Subscription subscription =
+              live.subscribe(routes + rest, Statement::expandedSql, new Start.Rows());
+          clients.add(
+              new Client(
+                  routes + rest, subscription.id(), new ClientResult(subscription.events())));
+        }
+        verify(seed, live, nodes, clients);
+        for (int round = 0; round < ROUNDS; round++) {
+          var crash = new Crash(live, files, directory.resolve("live-" + round));
+          clients.forEach(client -> client.result().consume(crash, Long.MAX_VALUE));
+          crash.isArmed.set(random.nextBoolean());
+          nodes.writeLocally(bulkWrite(random));
+          nodes.writeLocally(bulkWrite(random));
+          live.awaitPublished();
+          crash.isArmed.set(false);
+          if (crash.published.isDone()) {
+            List<LiveInfo> published = crash.published.get();
+            clients.forEach(client -> client.result().consume(crash, last(published, client)));
+            live.close();
+            nodes.writeLocally(bulkWrite(random));
+            files = crash.copy;
+            live = open(nodes, files);
+            resume(live, clients);
+          }
+          verify(seed, live, nodes, clients);
+        }
+      } finally {
+        live.close();
+      }
+    }
+  }
+
+  private static List<String> bulkWrite(Random random) {
+    return List.of(
+        "UPDATE hosts SET up = id >= " + random.nextInt(11),
+        "UPDATE hosts SET zone = '%d' WHERE id > %d"
+            .formatted(random.nextInt(3), random.nextInt(12)),
+        "UPDATE machines SET host = %d WHERE id %% 100 = %d"
+            .formatted(random.nextInt(10), random.nextInt(200)));
+  }
+
   /// Opens live queries with a clock by which commits are a millisecond apart.
   private static LiveQueries open(TwoNodes nodes, Path files) {
     var nanos = new AtomicLong();
@@ -130,9 +196,9 @@ class LiveCrashesTest {
     live.awaitPublished();
     for (Client client : clients) {
       client.result().consume();
-      assertThat(client.result().rows())
+      assertThat(client.result().rows().stream().sorted().toList())
           .as("seed %d: %s", seed, client.sql())
-          .containsExactlyInAnyOrderElementsOf(nodes.select(client.sql()));
+          .isEqualTo(nodes.select(client.sql()).stream().sorted().toList());
     }
   }
 

@@ -73,7 +73,7 @@ final class PlanRun {
         }
       }
       case Probe.Always(int partition) -> keys.get(partition).add(List.of());
-      case Probe.Lookup(String sql, int partition) -> {
+      case Probe.Lookup(String sql, int partition, _) -> {
         int columns = plan.partitions().get(partition).keyColumns();
         for (Connection snapshot : List.of(before, after)) {
           for (List<SqlValue> row : select(snapshot, sql, key)) {
