@@ -163,7 +163,13 @@ final class QueryCompiler implements Authorizer {
     if (catalogs.size() >= CATALOGS_MAX) {
       catalogs.clear();
     }
-    return catalogs.computeIfAbsent(tables, names -> Catalog.read(snapshot.connection(), names));
+    return catalogs.computeIfAbsent(tables, this::readCatalog);
+  }
+
+  /// Other views need a full re-evaluation, but a join with the hosts must be incremental.
+  private Catalog readCatalog(Set<String> tables) {
+    return Catalog.read(snapshot.connection(), tables)
+        .withSynonym(snapshot.connection(), SqlNames.HOSTS_VIEW, SqlNames.HOSTS);
   }
 
   private SortedSet<String> tables() {

@@ -5,6 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.verdigris.discovery.TestNodes.TestNode;
+import dev.verdigris.live.LiveInfo;
+import dev.verdigris.live.LiveQueries;
+import dev.verdigris.live.Start;
+import dev.verdigris.live.Subscription;
+import dev.verdigris.sqlite.Statement;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -55,6 +60,28 @@ class HostsViewTest {
     assertThatThrownBy(() -> a.execute("DELETE FROM verdigris_hosts")).hasMessageContaining("view");
     assertThatThrownBy(() -> a.execute("DELETE FROM __vg_hosts"))
         .hasMessageContaining("not authorized");
+  }
+
+  @Test
+  void joinWithTheViewIsEvaluatedIncrementally() throws Exception {
+    TestNode a = nodes.add("a").start();
+    a.execute("CREATE TABLE machines (id TEXT NOT NULL PRIMARY KEY, host TEXT)");
+    a.execute("CREATE INDEX machines_host ON machines (host)");
+    a.execute("INSERT INTO machines VALUES ('m1', 'a'), ('m2', 'b')");
+    expect(a, STATES, "a alive 1");
+    LiveQueries live = a.context().liveQueries();
+    String routes =
+        "SELECT m.id FROM machines m JOIN verdigris_hosts h ON h.name = m.host WHERE h.routable";
+
+    Subscription subscription = live.subscribe(routes, Statement::expandedSql, new Start.Changes());
+    try (var _ = subscription.events()) {
+      assertThat(live.info(subscription.id()))
+          .extracting(LiveInfo::strategy, LiveInfo::rows)
+          .containsExactly(LiveInfo.Strategy.KEYED, 1L);
+      a.registry().setNodeMaintenance(true, "");
+      eventually(
+          () -> assertThat(live.info(subscription.id())).extracting(LiveInfo::rows).isEqualTo(0L));
+    }
   }
 
   @Test

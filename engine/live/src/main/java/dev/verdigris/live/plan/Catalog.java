@@ -11,6 +11,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// A snapshot of table definitions.
@@ -18,6 +20,10 @@ public final class Catalog implements dev.verdigris.sql.resolver.Catalog {
   /// The columns of `json_each` and `json_tree`.
   private static final List<String> JSON_COLUMNS =
       List.of("key", "value", "type", "atom", "id", "parent", "fullkey", "path");
+
+  /// Matches a view that only lists columns of a table, optionally after a comment.
+  private static final Pattern PLAIN_VIEW =
+      Pattern.compile("CREATE VIEW \\S+ AS (?:/\\*[^*]*\\*/ )?SELECT ([\\w, ]+) FROM (\\w+)");
 
   private final Map<String, Table> tables;
 
@@ -34,9 +40,33 @@ public final class Catalog implements dev.verdigris.sql.resolver.Catalog {
     return new Catalog(tables);
   }
 
+  /// Returns a catalog in which `view` is another name of `table`, if the view is defined as
+  /// exactly that table's columns. Otherwise returns this catalog.
+  public Catalog withSynonym(Connection connection, String view, String table) {
+    Table target = find(table);
+    String definition =
+        connection
+            .query("SELECT sql FROM sqlite_schema WHERE type = 'view' AND name = ?1", view)
+            .text();
+    if (target == null || definition == null || !selectsAll(definition, target)) {
+      return this;
+    }
+    var extended = new HashMap<>(tables);
+    extended.put(Name.of(view).folded(), target);
+    return new Catalog(extended);
+  }
+
+  private static boolean selectsAll(String createView, Table table) {
+    Matcher parts = PLAIN_VIEW.matcher(createView);
+    return parts.matches()
+        && List.of(parts.group(1).split(", "))
+            .equals(table.columns().stream().map(Column::name).toList())
+        && parts.group(2).equals(table.name());
+  }
+
   /// Returns the table names as the schema spells them.
   List<String> names() {
-    return tables.values().stream().map(Table::name).toList();
+    return tables.values().stream().map(Table::name).distinct().toList();
   }
 
   /// @param name matched case-insensitively
