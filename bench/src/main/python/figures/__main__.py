@@ -16,6 +16,9 @@ def parse_arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="bench/figures", description=__doc__)
     parser.add_argument("names", nargs="*", metavar="RUN", help=", ".join(runs.ARGUMENTS))
     parser.add_argument("--corrosion", type=Path, metavar="FILE", help="Corrosion's executable")
+    parser.add_argument(
+        "--previous", type=Path, metavar="LAUNCHER", help="an earlier release, for the run routing"
+    )
     parser.add_argument("--write", action="store_true", help="only write the stored results")
     parser.add_argument("--check", action="store_true", help="only check that they are written")
     options = parser.parse_args()
@@ -23,12 +26,13 @@ def parse_arguments() -> argparse.Namespace:
         parser.error(f"no run is named {unknown[0]}; see --help")
     if "corrosion" in options.names and not options.corrosion:
         parser.error("the run corrosion needs --corrosion FILE")
-    if options.corrosion and not options.corrosion.is_file():
-        parser.error(f"{options.corrosion} is not a file")
+    for program in options.corrosion, options.previous:
+        if program and not program.is_file():
+            parser.error(f"{program} is not a file")
     return options
 
 
-def measure(names: list[str], corrosion: Path | None) -> list[str]:
+def measure(names: list[str], corrosion: Path | None, previous: Path | None) -> list[str]:
     """Returns the runs that have failed. They keep their earlier results."""
     failed = []
     for name in names:
@@ -37,7 +41,7 @@ def measure(names: list[str], corrosion: Path | None) -> list[str]:
             continue
         print(f"bench/figures: running {name}", flush=True)
         try:
-            runs.measure(name, corrosion)
+            runs.measure(name, corrosion, previous)
         except subprocess.CalledProcessError:
             failed.append(name)
     return failed
@@ -48,7 +52,7 @@ def main() -> None:
     failed = []
     if not options.check and not options.write:
         names = options.names or runs.pending(runs.load(), runs.release())
-        failed = measure(names, options.corrosion)
+        failed = measure(names, options.corrosion, options.previous)
     for path, text in pages.render(runs.load()).items():
         if not options.check:
             path.write_text(text, encoding="utf-8")

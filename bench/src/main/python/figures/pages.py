@@ -35,6 +35,12 @@ def render(stored: dict[str, Report]) -> dict[Path, str]:
         "peers": comparison_table(peers) + origin([stored["peers"]]),
         "corrosion": comparison_table(corrosion) + origin([stored["corrosion"]]),
     }
+    if routing := stored.get("routing"):
+        parts["routing"] = (
+            comparison_table(selection.routing(routing), f"{routing['machines']:,} machines")
+            + origin([routing])
+            + selection.routing_by_view(routing)
+        )
     return {
         **{page: fill(page.read_text(encoding="utf-8"), parts) for page in PAGES},
         RESULTS / "accuracy.svg": chart.render(list(accuracy.values()), "instance-seconds"),

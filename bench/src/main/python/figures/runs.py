@@ -21,6 +21,7 @@ ARGUMENTS = {
     "receiver-800": "receiver --members 800 --loads rows=200+status=20",
     "peers": DATABASE + ",start",
     "corrosion": DATABASE + ",verdigris,corrosion",
+    "routing": "routing --machines 96000",
     "accuracy-1": ACCURACY,
     "accuracy-2": ACCURACY,
     "accuracy-3": ACCURACY,
@@ -40,11 +41,21 @@ def pending(stored: dict[str, Report], current: str) -> list[str]:
     return [name for name in ARGUMENTS if stored.get(name, {}).get("release") != current]
 
 
-def measure(name: str, corrosion: Path | None) -> None:
+def version_of(launcher: Path) -> str:
+    """Returns a name such as "Verdigris 0.6.0"."""
+    printed = subprocess.check_output([launcher.resolve(), "--version"], text=True)
+    return f"Verdigris {printed.split()[1]}"
+
+
+def measure(name: str, corrosion: Path | None, previous: Path | None) -> None:
     output = REPOSITORY / f"bench/target/{name}.json"
     command = ["bench/run", *ARGUMENTS[name].split(), "--json", str(output)]
     if name == "corrosion" and corrosion:
         command += ["--build", f"corrosion={corrosion.resolve()}"]
+    if name == "routing" and corrosion:
+        command += ["--corrosion", str(corrosion.resolve())]
+    if name == "routing" and previous:
+        command += ["--build", f"{version_of(previous)}={previous.resolve()}"]
     subprocess.run(command, cwd=REPOSITORY, check=True)
     report = {"release": release(), **json.loads(output.read_bytes())}
     (RESULTS / output.name).write_text(json.dumps(report) + "\n")

@@ -3,7 +3,7 @@
 from collections import defaultdict
 
 from figures.runs import Report
-from figures.tables import Comparison, summary, table
+from figures.tables import Comparison, number, summary, table
 
 # The titles of the figures by their names in the raw results.
 DISCOVERY = {
@@ -27,6 +27,14 @@ DATABASE = {
     "process start to first response": "Restart to the first response, s",
     "resident memory of a node, under load": "Memory per node under load, MiB",
 }
+ROUTING = {
+    "first rows, s": "First rows of the routing table, s",
+    "a third of the hosts fail, s": "A third of the hosts fail, until the last event, s",
+    "opening 500 live queries, s": "Opening 500 live queries, s",
+    "one machine changes, ms": "One machine changes, ms",
+    "resident memory, all queries open, MiB": "Memory with all queries open, MiB",
+}
+HOSTS_VIEW = "verdigris_hosts"
 LOADS = {
     "idle": "no changes",
     "rows=20": "20 updates/s",
@@ -88,6 +96,26 @@ def database(report: Report) -> list[Comparison]:
 def label(product: dict[str, str]) -> str:
     name = product["name"].replace("corrosion", "Corrosion")
     return name if name == "Verdigris" else f"{name} {product['version']}"
+
+
+def routing(report: Report) -> list[Comparison]:
+    """Leaves out the round with the view, whose times include failure detection."""
+    rows = {name: Comparison(title, {}) for name, title in ROUTING.items()}
+    for sample in report["results"]:
+        if sample["product"] != HOSTS_VIEW:
+            for name, row in rows.items():
+                row.rounds.setdefault(sample["product"], []).append(sample["figures"][name])
+    return list(rows.values())
+
+
+def routing_by_view(report: Report) -> str:
+    figures = next(each["figures"] for each in report["results"] if each["product"] == HOSTS_VIEW)
+    total = number(figures["a third of the hosts fail, s"])
+    delay = number(figures["a third of the hosts fail, s after the last verdict"])
+    return (
+        f" With `{HOSTS_VIEW}` and hosts that really failed, the last route left after {total} s,"
+        f" which was {delay} s after the node's last verdict on a host."
+    )
 
 
 def sizing_table(reports: list[Report]) -> str:

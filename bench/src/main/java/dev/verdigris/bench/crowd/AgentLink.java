@@ -34,6 +34,7 @@ final class AgentLink implements TransportHandler, AutoCloseable {
   private final Crowd crowd;
   private final QuicTransport transport;
   private volatile @Nullable Member member;
+  private volatile boolean isFrozen;
 
   /// The agent's latest generation, and the connection on which it was last seen.
   private @Nullable Timestamp agentGeneration;
@@ -45,7 +46,7 @@ final class AgentLink implements TransportHandler, AutoCloseable {
     transport =
         QuicTransport.start(
             TransportConfig.at(new InetSocketAddress(Crowd.LOOPBACK, 0)), tls, this);
-    transport.filterPackets((_, _) -> !crowd.isPartitioned());
+    transport.filterPackets((_, _) -> !isCutOff());
   }
 
   /// Must be called before the agent starts.
@@ -57,6 +58,19 @@ final class AgentLink implements TransportHandler, AutoCloseable {
     return Addresses.of(transport.localAddress());
   }
 
+  boolean isFrozen() {
+    return isFrozen;
+  }
+
+  /// While the member is frozen, its transport drops all packets.
+  void setFrozen(boolean frozen) {
+    isFrozen = frozen;
+  }
+
+  private boolean isCutOff() {
+    return isFrozen || crowd.isPartitioned();
+  }
+
   long connections() {
     TransportStats stats = transport.stats();
     return stats.openOutgoing() + stats.openInbound();
@@ -65,7 +79,7 @@ final class AgentLink implements TransportHandler, AutoCloseable {
   void send(Message message) {
     if (message instanceof Message.SwimPacket packet) {
       sendDatagram(MessageCodec.encode(message), packet.body().isResponse());
-    } else if (!crowd.isPartitioned()) {
+    } else if (!isCutOff()) {
       transport.sendUni(crowd.agentSocket, MessageCodec.encode(message));
     }
   }
@@ -75,7 +89,7 @@ final class AgentLink implements TransportHandler, AutoCloseable {
   }
 
   private void sendDatagram(byte[] payload, boolean isResponse) {
-    if (crowd.isPartitioned()) {
+    if (isCutOff()) {
       return;
     }
     if (isResponse) {
@@ -87,7 +101,7 @@ final class AgentLink implements TransportHandler, AutoCloseable {
 
   /// Opens a stream to the agent. Blocks, and is meant for a virtual thread.
   BiStream open() throws IOException, InterruptedException {
-    if (crowd.isPartitioned()) {
+    if (isCutOff()) {
       Thread.sleep(OPEN_TIMEOUT);
       throw new IOException("the agent is partitioned");
     }
@@ -143,7 +157,7 @@ final class AgentLink implements TransportHandler, AutoCloseable {
       throws IOException, InterruptedException {
     if (SyncStream.readFirst(stream) instanceof SyncMessage.Start start
         && start.digest() != VerifyCodec.START_DIGEST
-        && !crowd.isPartitioned()) {
+        && !isCutOff()) {
       Member receiver = Objects.requireNonNull(member);
       crowd.loop.call(() -> receiver.acceptSync(start)).run(stream);
     }
@@ -162,7 +176,7 @@ final class AgentLink implements TransportHandler, AutoCloseable {
 
   private void deliver(Consumer<Member> delivery) {
     Member receiver = member;
-    if (receiver != null && !crowd.isPartitioned()) {
+    if (receiver != null && !isCutOff()) {
       crowd.loop.execute(() -> delivery.accept(receiver));
     }
   }

@@ -178,6 +178,20 @@ final class Crowd implements AutoCloseable {
     isPartitioned = partitioned;
   }
 
+  /// Returns the gossip port of the member with this index.
+  int portOf(int member) {
+    return links.get(member).address().port();
+  }
+
+  /// Stops the members with these indexes as if their hosts had halted, until [#thawAll].
+  void freeze(List<Integer> indexes) {
+    loop.execute(() -> indexes.forEach(index -> members.get(index).freeze()));
+  }
+
+  void thawAll() {
+    loop.execute(() -> members.forEach(Member::thaw));
+  }
+
   /// Has one member gossip the whole member list to the agent, if that has sent a packet yet.
   void introduceAll() {
     loop.execute(

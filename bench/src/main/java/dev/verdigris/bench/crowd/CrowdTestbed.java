@@ -19,11 +19,12 @@ public final class CrowdTestbed implements Testbed {
   private static final Duration SEARCH = Duration.ofSeconds(15);
   private static final Duration REST = Duration.ofSeconds(10);
 
+  final Crowd crowd;
+
   private final Installation installation;
-  private final Crowd crowd;
   private final CrowdRun run;
 
-  private CrowdTestbed(ProductSandbox sandbox, Installation installation, int others) {
+  CrowdTestbed(ProductSandbox sandbox, Installation installation, int others) {
     this.installation = installation;
     crowd = new Crowd(others, installation.gossipAddress());
     var settings =
@@ -43,14 +44,19 @@ public final class CrowdTestbed implements Testbed {
     var installation = new Installation(sandbox, program, 0);
     var testbed = new CrowdTestbed(sandbox, installation, members - 1);
     try {
-      testbed.crowd.start(installation.authority());
-      installation.setBootstrap(testbed.crowd.bootstrap());
-      testbed.run.run(Phase.MEET);
+      testbed.meet();
       return testbed;
     } catch (IOException | InterruptedException | RuntimeException failure) {
       testbed.close();
       throw failure;
     }
+  }
+
+  /// Starts the members and the agent, and waits until it knows them all.
+  void meet() throws IOException, InterruptedException {
+    crowd.start(installation.authority());
+    installation.setBootstrap(crowd.bootstrap());
+    run.run(Phase.MEET);
   }
 
   @Override

@@ -88,6 +88,11 @@ final class Installation {
             .collect(joining(", ", "bootstrap = [", "]")));
   }
 
+  /// Makes the API plaintext, so that its cost compares with that of products without TLS.
+  void disableApiTls() throws IOException {
+    Files.writeString(config, Files.readString(config).replaceFirst("\\[api\\.tls][^\\[]*", ""));
+  }
+
   private void configure(String text, String replacement) throws IOException {
     String before = Files.readString(config);
     if (!before.contains(text)) {

@@ -26,6 +26,7 @@ import dev.verdigris.statemachine.NodeStateMachine;
 import dev.verdigris.statemachine.ProtocolConfig;
 import dev.verdigris.time.HybridClock;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -59,6 +60,7 @@ final class Member {
   private final Consumer<Effect> performer = this::perform;
   private final Map<TimerKey, Schedule.Entry> timers = new HashMap<>();
   private final Map<SyncId, SyncStream> agentSessions = new HashMap<>();
+  private final List<Input> postponed = new ArrayList<>();
   private long acceptedSessions;
   private int knownCommits;
   private int knownEpochs;
@@ -101,7 +103,23 @@ final class Member {
   }
 
   void handle(Input input) {
-    node.handle(input, schedule.now(), performer);
+    if (!link.isFrozen()) {
+      node.handle(input, schedule.now(), performer);
+    } else if (!(input instanceof Input.Received)) {
+      postponed.add(input);
+    }
+  }
+
+  /// Drops all messages and postpones all other inputs, such as timers, until [#thaw].
+  void freeze() {
+    link.setFrozen(true);
+  }
+
+  void thaw() {
+    link.setFrozen(false);
+    List<Input> inputs = List.copyOf(postponed);
+    postponed.clear();
+    inputs.forEach(this::handle);
   }
 
   void write(List<Change> changes) {

@@ -145,7 +145,9 @@ final class MemberHealth {
   }
 
   private void perform(HealthEffect effect) {
-    if (!isStarted || !(effect instanceof HealthEffect.Send(var to, var packet))) {
+    if (!isStarted
+        || link.isFrozen()
+        || !(effect instanceof HealthEffect.Send(var to, var packet))) {
       return;
     }
     if (packet.body() instanceof HealthPacket.Updates updates && updates.relayUntil() != null) {

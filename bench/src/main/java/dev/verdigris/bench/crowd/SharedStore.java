@@ -54,11 +54,18 @@ final class SharedStore {
           case Changeset.Full full -> full.version();
           case Changeset.Cleared cleared -> cleared.versions().last();
         };
-    if (!changesets.containsKey(changeset.actor()) && version.isAfter(agentHead)) {
-      agentHead = version;
-      commits.add(new Commit(changeset.actor(), upTo(version)));
+    if (!changesets.containsKey(changeset.actor())) {
+      addAgentVersions(changeset.actor(), version);
     }
     return version;
+  }
+
+  /// Stores all versions of the agent up to `head`.
+  void addAgentVersions(ActorId agent, DbVersion head) {
+    if (head.isAfter(agentHead)) {
+      agentHead = head;
+      commits.add(new Commit(agent, upTo(head)));
+    }
   }
 
   void addAgentEpochs(List<Epoch> epochs) {
