@@ -1,10 +1,12 @@
-"""Network namespaces, connected by IPv6 links with the MTU of a tunnel."""
+"""Network namespaces: one for a whole case, or several with IPv6 links of a tunnel's MTU."""
 
 import ctypes
 import os
 import socket
 import subprocess
+from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import contextmanager
 from pathlib import Path
 
 MTU = 1280
@@ -76,3 +78,21 @@ class Network:
 
 def address(number: int) -> str:
     return f"fdcc::{number}"
+
+
+@contextmanager
+def private_network() -> Iterator[None]:
+    """Moves this thread, and the processes that it starts, away from the host's firewall."""
+    libc = ctypes.CDLL(None)
+    with Path("/proc/thread-self/ns/net").open("rb") as original:
+        assert libc.unshare(_CLONE_NEWNET) == 0, "creating a network namespace needs root"
+        try:
+            subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
+            yield
+        finally:
+            assert libc.setns(original.fileno(), _CLONE_NEWNET) == 0
+
+
+def nft(script: str) -> None:
+    """Changes the firewall. Call it only inside `private_network`."""
+    subprocess.run(["nft", "--file", "-"], input=script, text=True, check=True)

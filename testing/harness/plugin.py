@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from harness.cluster import Cluster, temporary_cluster
-from harness.network import Network
+from harness.network import Network, private_network
 from harness.wan import Wan
 from harness.workspaces import keep_all_logs, workspace
 
@@ -31,6 +31,13 @@ def network() -> Iterator[Network]:
     """A switch between network namespaces, which needs root."""
     with closing(Network()) as created:
         yield created
+
+
+@pytest.fixture
+def network_namespace() -> Iterator[None]:
+    """Runs the case in a network namespace with its own firewall, which needs root."""
+    with private_network():
+        yield
 
 
 @pytest.fixture

@@ -1,18 +1,15 @@
 """Nodes behind firewalls; see docs/operations/cluster.md."""
 
-import ctypes
 import subprocess
-from collections.abc import Iterator
 from functools import partial
-from pathlib import Path
 
 import pytest
 
 from harness.cluster import SERVICE, Cluster, join_token
 from harness.host import GOSSIP_PORT, Host
+from harness.network import nft
 from harness.waiting import await_equal
 
-CLONE_NEWNET = 0x40000000
 RULES = f"""
 table inet firewall {{
     chain input {{
@@ -21,23 +18,6 @@ table inet firewall {{
     }}
 }}
 """
-
-
-@pytest.fixture
-def _network_namespace() -> Iterator[None]:
-    """Moves this thread, and the processes that it starts, away from the host's firewall."""
-    libc = ctypes.CDLL(None)
-    with Path("/proc/thread-self/ns/net").open("rb") as original:
-        assert libc.unshare(CLONE_NEWNET) == 0, "creating a network namespace needs root"
-        try:
-            subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
-            yield
-        finally:
-            assert libc.setns(original.fileno(), CLONE_NEWNET) == 0
-
-
-def nft(script: str) -> None:
-    subprocess.run(["nft", "--file", "-"], input=script, text=True, check=True)
 
 
 def problems(host: Host) -> list[str]:
@@ -49,7 +29,7 @@ def tcp_connections() -> str:
     return subprocess.check_output(command, text=True)
 
 
-@pytest.mark.usefixtures("_network_namespace")
+@pytest.mark.usefixtures("network_namespace")
 @pytest.mark.slow
 def test_cluster_is_set_up_without_udp_and_returns_to_it(cluster: Cluster) -> None:
     nft(RULES)
@@ -73,7 +53,7 @@ def test_cluster_is_set_up_without_udp_and_returns_to_it(cluster: Cluster) -> No
     await_equal(tcp_connections, "")
 
 
-@pytest.mark.usefixtures("_network_namespace")
+@pytest.mark.usefixtures("network_namespace")
 @pytest.mark.slow
 def test_host_that_admits_no_connection_reports_its_port(cluster: Cluster) -> None:
     signer, joined = cluster.new_host("signer"), cluster.new_host("joined")

@@ -1,0 +1,4 @@
+SELECT m.app, m.address, m.port, h.routable
+FROM machines m JOIN verdigris_hosts h ON h.name = m.host
+WHERE h.routable OR h.last_known
+ORDER BY m.app, h.routable DESC, m.address, m.port
