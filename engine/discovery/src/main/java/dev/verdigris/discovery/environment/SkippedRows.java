@@ -13,8 +13,8 @@ public final class SkippedRows {
   private static final int LOGGED_MAX = 10;
   private static final int LOGGED_VALUE_CHARS_MAX = 100;
 
-  /// Further rows are not counted.
-  private static final int COUNTED_MAX = 250_001;
+  /// Further rows are not counted. This exceeds the row limit of a DNS zone.
+  private static final int COUNTED_MAX = 300_000;
 
   private final System.Logger log;
   private final String message;

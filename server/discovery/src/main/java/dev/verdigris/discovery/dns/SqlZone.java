@@ -4,38 +4,31 @@ import dev.verdigris.component.Component;
 import dev.verdigris.discovery.catalog.Catalog;
 import dev.verdigris.discovery.catalog.Topic;
 import dev.verdigris.discovery.dns.SqlZoneRecords.InvalidException;
-import dev.verdigris.live.EventStream;
+import dev.verdigris.discovery.environment.ResultListener;
+import dev.verdigris.discovery.environment.SkippedRows;
+import dev.verdigris.discovery.runtime.QueryFollower;
 import dev.verdigris.live.LiveQueries;
-import dev.verdigris.live.ParameterExpander;
-import dev.verdigris.live.Start;
-import dev.verdigris.net.FailureReason;
 import dev.verdigris.node.status.NodeProblem;
 import dev.verdigris.node.status.ProblemCode;
 import java.lang.System.Logger.Level;
-import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.ExtendedErrorCodeOption;
 import org.xbill.DNS.Name;
 import org.xbill.DNS.Rcode;
 
-/// A zone whose records are the rows of a live query, which a virtual thread keeps in memory.
+/// A zone whose records are the rows of a live query, which a [QueryFollower] keeps in memory.
 ///
 /// While the query fails, the zone answers SERVFAIL. The problem is not critical, because a dropped
-/// table would make every node unhealthy at once. The query is retried, because its tables may
-/// arrive later by replication.
+/// table would make every node unhealthy at once.
 final class SqlZone implements Zone, AutoCloseable {
   private static final System.Logger LOG = Component.logger(SqlZone.class);
 
   /// A zone with more rows fails.
   static final int ROWS_MAX = 250_000;
-
-  private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
-
-  /// The delay after an unusable result, which may have been expensive to read.
-  private static final Duration INVALID_RETRY_DELAY = Duration.ofSeconds(15);
 
   private static final Answer UNAVAILABLE =
       new Answer.Failure(
@@ -48,13 +41,14 @@ final class SqlZone implements Zone, AutoCloseable {
   private final Catalog catalog;
   private final LiveQueries liveQueries;
   private final int rowsMax;
-  private final Thread thread;
+  private final Catalog.Watch readiness;
   private final CompletableFuture<Void> firstLoad = new CompletableFuture<>();
   private volatile @Nullable SqlZoneTable table;
   private volatile @Nullable NodeProblem problem;
   private volatile int recordCount;
   private volatile int invalidRowCount;
-  private volatile boolean closed;
+  private @Nullable QueryFollower follower; // guarded by `this`
+  private boolean isClosed; // guarded by `this`
 
   private SqlZone(DnsConfig.SqlZone config, Catalog catalog, LiveQueries liveQueries, int rowsMax) {
     this.catalog = catalog;
@@ -62,13 +56,13 @@ final class SqlZone implements Zone, AutoCloseable {
     this.origin = Names.child(config.name(), Name.root);
     this.liveQueries = liveQueries;
     this.rowsMax = rowsMax;
-    this.thread = Thread.ofVirtual().name("dns-zone").unstarted(this::run);
+    this.readiness = catalog.watch(Topic.Listing.NODES, this::followIfReady);
   }
 
   static SqlZone start(
       DnsConfig.SqlZone config, Catalog catalog, LiveQueries liveQueries, int rowsMax) {
     var zone = new SqlZone(config, catalog, liveQueries, rowsMax);
-    zone.thread.start();
+    zone.followIfReady();
     return zone;
   }
 
@@ -112,89 +106,88 @@ final class SqlZone implements Zone, AutoCloseable {
 
   @Override
   public void close() {
-    closed = true;
-    thread.interrupt();
-    try {
-      thread.join();
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
+    readiness.close();
+    QueryFollower started;
+    synchronized (this) {
+      isClosed = true;
+      started = follower;
     }
-  }
-
-  private void run() {
-    try {
-      awaitCaughtUp();
-      while (!closed) {
-        Duration delay = RETRY_DELAY;
-        try {
-          subscribe();
-        } catch (InvalidException | RuntimeException failure) {
-          fail(FailureReason.of(failure));
-          delay = failure instanceof InvalidException ? INVALID_RETRY_DELAY : RETRY_DELAY;
-        }
-        Thread.sleep(delay);
-      }
-    } catch (InterruptedException _) {
-      // The zone was closed.
+    if (started != null) {
+      started.close();
+      started.awaitEnd();
     }
   }
 
   /// Until the node has caught up, its tables may be missing or incomplete.
-  private void awaitCaughtUp() throws InterruptedException {
-    var changes = new Semaphore(0);
-    try (var _ = catalog.watch(Topic.Listing.NODES, changes::release)) {
-      while (!catalog.isReady()) {
-        changes.acquire();
-      }
+  private synchronized void followIfReady() {
+    if (follower == null && !isClosed && catalog.isReady()) {
+      follower = QueryFollower.start(liveQueries, config.query(), new Loader());
     }
   }
 
-  /// Reads the live query until its stream ends. The last records are served until the next
-  /// subscription has a result or fails.
-  private void subscribe() throws InvalidException, InterruptedException {
-    var wakeUps = new Semaphore(0);
-    var loader = new SqlZoneLoader(origin, rowsMax);
-    try (EventStream events =
-        liveQueries
-            .subscribe(
-                config.query(),
-                statement -> new ParameterExpander(statement).text(),
-                new Start.Rows())
-            .events()) {
-      while (!closed) {
-        wakeUps.drainPermits();
-        byte[] lines = events.next(wakeUps::release);
-        if (lines != null) {
-          loader.accept(lines);
-          publish(loader);
-        } else if (events.isEnded()) {
-          return;
-        } else {
-          wakeUps.acquire();
+  /// The state of one subscription.
+  private record Result(SqlZoneRecords records, SqlZoneTable table, SkippedRows skipped) {
+    void apply(ResultListener.Row row) {
+      table.remove(row.id());
+      skipped.remove(row.id());
+      List<@Nullable String> values = row.values();
+      if (values != null) {
+        try {
+          table.put(row.id(), records.convert(values));
+        } catch (InvalidException invalid) {
+          skipped.add(row.id(), values, String.valueOf(invalid.getMessage()));
         }
       }
     }
   }
 
-  private void publish(SqlZoneLoader loader) {
-    if (!loader.isComplete()) {
-      return;
+  /// Applies rows as they arrive, so that the row limit also bounds the memory for the initial result.
+  /// The last records are served until the next subscription has a result or fails.
+  private final class Loader implements ResultListener {
+    private @Nullable Result result;
+
+    @Override
+    public void onColumns(List<String> names) {
+      result =
+          new Result(
+              new SqlZoneRecords(origin, names),
+              new SqlZoneTable(origin),
+              new SkippedRows(LOG, "skipping a row of a DNS zone zone=" + config.name()));
     }
-    loader.table().publish();
-    recordCount = loader.table().size();
-    invalidRowCount = loader.invalidRowCount();
+
+    @Override
+    public void onRows(List<Row> rows, boolean isComplete) {
+      Result current = Objects.requireNonNull(result);
+      rows.forEach(current::apply);
+      if (current.table.size() + current.skipped.count() > rowsMax) {
+        throw new InvalidResultException(
+            "it returns more than " + rowsMax + " rows; narrow it with WHERE");
+      }
+      if (isComplete) {
+        publish(current);
+      }
+    }
+
+    @Override
+    public void onFailure(String reason) {
+      result = null;
+      fail(reason);
+    }
+  }
+
+  private void publish(Result result) {
+    result.table.publish();
+    recordCount = result.table.size();
+    invalidRowCount = result.skipped.count();
     if (table == null) {
       LOG.log(Level.INFO, "serving a DNS zone zone={0} records={1}", config.name(), recordCount);
     }
     problem = null;
-    table = loader.table();
+    table = result.table;
     firstLoad.complete(null);
   }
 
   private void fail(String cause) {
-    if (closed) {
-      return;
-    }
     table = null;
     recordCount = 0;
     invalidRowCount = 0;

@@ -2,6 +2,7 @@ package dev.verdigris.discovery.dns;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.verdigris.discovery.environment.ResultListener.InvalidResultException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.List;
@@ -22,7 +23,7 @@ final class SqlZoneRecords {
   /// A record with its owner name.
   record Entry(Name name, Rdata data) {}
 
-  /// Thrown for a query or a row that defines no record. The message says why.
+  /// Thrown for a row that defines no record. The message says why.
   static final class InvalidException extends Exception {
     private static final long serialVersionUID = 1;
 
@@ -38,7 +39,8 @@ final class SqlZoneRecords {
   private final int nodeColumn;
 
   /// @param columns the column names of the query
-  SqlZoneRecords(Name origin, List<String> columns) throws InvalidException {
+  /// @throws InvalidResultException if they are wrong
+  SqlZoneRecords(Name origin, List<String> columns) {
     List<String> names = columns.stream().map(name -> name.toLowerCase(Locale.ROOT)).toList();
     this.origin = origin;
     this.nameColumn = names.indexOf("name");
@@ -46,7 +48,7 @@ final class SqlZoneRecords {
     this.typeColumn = names.indexOf("type");
     this.nodeColumn = names.indexOf("node");
     if (nameColumn < 0 || valueColumn < 0 || !COLUMNS.containsAll(names)) {
-      throw new InvalidException(
+      throw new InvalidResultException(
           "the query returns the columns "
               + columns
               + ", but it must return name and value, and may return type and node; rename them"

@@ -43,9 +43,8 @@ final class SqlZoneTable {
     return entriesByRow.size();
   }
 
-  /// Adds or replaces the record of a row.
+  /// Adds the record of a row that has none.
   void put(long rowId, Entry entry) {
-    remove(rowId);
     entriesByRow.put(rowId, entry);
     count(entry.name(), 1).own.add(entry.data());
   }

@@ -60,6 +60,15 @@ public final class QueryFollower implements CatalogStore.Follower {
     thread.interrupt();
   }
 
+  /// Waits until a closed follower has made its last call to the listener.
+  public void awaitEnd() {
+    try {
+      thread.join();
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
   private void run() {
     try {
       while (!isClosed) {
