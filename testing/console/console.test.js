@@ -368,6 +368,17 @@ browserTest("the services view puts failing instances first, filters them and up
   await screenshot(page, "services-no-match");
 });
 
+browserTest("the services view and the host view show the rows of a query", async (page) => {
+  await fra.write("INSERT INTO events VALUES (-1, 'passing'), (-2, 'warning')");
+  await open(page, ams, "services/shop");
+  await seeAll(rows(page), /^Warningm-2.*Row status/, /^Passingm-1.*10\.0\.9\.1:80.*Row of the query machines/);
+  await follow(page, "fra");
+  await see(region(page, "Services"), "m-1");
+  await fra.write("DELETE FROM events WHERE id < 0");
+  await open(page, ams, "services/shop");
+  await see(page, "No matching instances");
+});
+
 browserTest("a table shows its rows, its schema and the writer of a cell", async (page) => {
   await fra.write("UPDATE orders SET status = 'shipped' WHERE id = 3");
   await until(async () => (await ams.query("SELECT status FROM orders WHERE id = 3")).includes("shipped"));

@@ -34,6 +34,11 @@ CREATE INDEX orders_by_status ON orders (status);
 CREATE TABLE notes (topic TEXT NOT NULL, code BLOB NOT NULL, body, PRIMARY KEY (topic, code));
 CREATE TABLE events (id INTEGER NOT NULL PRIMARY KEY, kind TEXT);
 """
+# An event of the kind `passing` or `warning` is an instance with that status.
+MACHINES = (
+    "SELECT 'shop' AS service, 'm' || id AS id, 'fra' AS node, '10.0.9.1' AS address, 80 AS port,"
+    " kind AS status FROM events WHERE kind IN ('passing', 'warning')"
+)
 
 
 def main() -> None:
@@ -67,6 +72,10 @@ def actions(node: PlainNode, nodes: dict[str, PlainNode]) -> dict[str, Action]:
             dns_addr = []
             service_paths = ["{node.directory}/services"]
             consul_api_addr = "127.0.0.1:{consul_port}"
+
+            [[discovery.sql_services]]
+            name = "machines"
+            query = "{MACHINES}"
         """
         for user, token in tokens.items():
             settings += f"""

@@ -227,6 +227,7 @@ class PolicyEnforcementTest {
             "/v1/updates/discovery_kv",
             "/v1/discovery/explain?service=payments",
             "/v1/discovery/history?service=payments",
+            "/v1/discovery/sql-instances",
             "/ui/api/blame?table=discovery_kv&key=secret")) {
       assertThat(node.status("POST", path, "writer", "{}")).as(path).isEqualTo(200);
       assertThat(node.status("POST", path, "blog", "{}")).as(path).isEqualTo(403);

@@ -11,6 +11,7 @@ import dev.verdigris.discovery.admin.ExplainRoute;
 import dev.verdigris.discovery.admin.NodeDirectory;
 import dev.verdigris.discovery.admin.ServiceCommands;
 import dev.verdigris.discovery.admin.ServiceRequest;
+import dev.verdigris.discovery.admin.SqlInstancesRoute;
 import dev.verdigris.discovery.catalog.Catalog;
 import dev.verdigris.discovery.catalog.MemoryCatalog;
 import dev.verdigris.discovery.definition.Names;
@@ -396,7 +397,10 @@ final class DiscoveryComponent implements Component<DiscoveryConfig> {
   @Override
   public List<WebRoute> webRoutes() {
     return withFrontEnds(
-        List.of(ExplainRoute.of(new ServiceCommands(catalog, registry))), Component::webRoutes);
+        List.of(
+            ExplainRoute.of(new ServiceCommands(catalog, registry)),
+            SqlInstancesRoute.of(catalog, registry.sqlServices())),
+        Component::webRoutes);
   }
 
   @Override

@@ -97,7 +97,9 @@ final class NodeEntry {
   List<Check> reportedChecks(String serviceId) {
     SqlInstance row = sqlInstance(serviceId);
     if (row != null) {
-      return row.status() == Status.PASSING ? List.of() : List.of(Check.ofRow(row));
+      return row.status() == Status.PASSING
+          ? List.of()
+          : List.of(Check.ofRow(row.query(), serviceId, row.status()));
     }
     List<Check> rows = checksOf(serviceId);
     return mirrored.contains(serviceId) ? rows : announced.applyTo(rows, serviceId);

@@ -6,6 +6,7 @@ import dev.verdigris.discovery.model.Instance;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Why this node does or does not return an instance.
@@ -58,6 +59,7 @@ public record Explanation(
     json.put("datacenter", instance.node().datacenter());
     json.put("address", instance.address());
     json.put("port", (long) instance.service().port());
+    json.put("query", Objects.requireNonNullElse(instance.query(), ""));
     json.put("status", instance.status().label());
     json.put("returned", isReturned());
     json.put("evidence", rank == null ? "none" : rank.label());

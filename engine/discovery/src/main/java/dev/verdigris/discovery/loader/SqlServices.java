@@ -77,17 +77,21 @@ public final class SqlServices {
     }
   }
 
+  public boolean isConfigured() {
+    return !configured.isEmpty();
+  }
+
   /// Starts the queries. Until the node has its data, their tables may be missing or incomplete.
   void start() {
     isStarted = true;
-    if (!configured.isEmpty()) {
+    if (isConfigured()) {
       wake.run();
     }
   }
 
   /// Returns whether a starting node still waits for the first result or failure of a query.
   boolean isLoading() {
-    return !configured.isEmpty() && !hasTriedAll;
+    return isConfigured() && !hasTriedAll;
   }
 
   private void updateQueries() {

@@ -33,7 +33,7 @@ public record Check(
   /// Followed by the ID of an instance that peers cannot reach. Each node derives this check too.
   public static final String REACHABILITY_PREFIX = "_reachability:";
 
-  /// Followed by the ID of an instance whose row in a query states another status than passing.
+  /// Followed by the ID of an instance that is the row of a query.
   public static final String ROW_STATUS_PREFIX = "_row_status:";
 
   private static final int SUMMARY_CHARS_MAX = 256;
@@ -96,10 +96,10 @@ public record Check(
   }
 
   /// Returns the check that shows the status of a row, for the clients that look only at checks.
-  public static Check ofRow(SqlInstance row) {
-    String id = row.service().id();
-    String output = "Its row in the query " + row.query() + " has this status";
-    return new Check(ROW_STATUS_PREFIX + id, "Row Status", id, "sql", row.status(), output, "", 0);
+  public static Check ofRow(String query, String serviceId, Status status) {
+    String output = "Its row in the query " + query + " has this status";
+    return new Check(
+        ROW_STATUS_PREFIX + serviceId, "Row Status", serviceId, "sql", status, output, "", 0);
   }
 
   /// Returns a check without output or notes.

@@ -1,4 +1,4 @@
-// The services view: two live queries on the catalog, joined here.
+// The services view: two live queries on the catalog and the instances of SQL services, joined here.
 
 import { h } from "preact";
 import { useMemo, useState } from "preact/hooks";
@@ -9,6 +9,7 @@ import { changesCard, useHistory } from "./history.js";
 import { href } from "./hooks.js";
 import { hostLink } from "./node-names.js";
 import { existingRows, useQuery } from "./rows.js";
+import { useSqlInstances } from "./sql-instances.js";
 import { Timeline } from "./timeline.js";
 import {
   badge,
@@ -28,7 +29,7 @@ import {
 /** @typedef {"passing" | "warning" | "critical"} Health */
 /** @typedef {"instances" | "checks" | "why"} Tab */
 /** @typedef {{ node: string, id: string, name: string, instance: string, type: string, status: Health, output: string, changedAt: number }} Check */
-/** @typedef {{ service: string, node: string, id: string, address: string, tags: string[], meta: string, datacenter: string, status: Health, checks: Check[] }} Instance */
+/** @typedef {{ service: string, node: string, id: string, address: string, tags: string[], meta: string, datacenter: string, query?: string, status: Health, checks: Check[] }} Instance */
 
 const ROWS_MAX = 200_000;
 const SERVICES_SHOWN_MAX = 200;
@@ -89,7 +90,7 @@ export const INSTANCE_COLUMNS = [
   },
   { name: "Address", sortKey: (each) => each.address, cell: (each) => span("mono", each.address) },
   { name: "Tags and metadata", cell: (each) => div("inline wrap", labelsOf(each).map(chip)) },
-  { name: "Checks", kind: "wide", cell: ({ checks }) => h(InstanceChecks, { checks }) },
+  { name: "Checks", kind: "wide", cell: ({ checks, query }) => h(InstanceChecks, { checks, query }) },
 ];
 
 /** @type {import("./widgets.js").Column<Check>[]} */
@@ -122,16 +123,21 @@ export function useCatalog({ node, onlyFailing }) {
   const where = node ? ` WHERE node = ${literal(node)}` : onlyFailing ? " WHERE status <> 'passing'" : "";
   const instanceRows = useQuery(useMemo(() => ({ ...INSTANCES, sql: INSTANCES.sql + where }), [where]));
   const checkRows = useQuery(useMemo(() => ({ ...CHECKS, sql: CHECKS.sql + where }), [where]));
+  const sql = useSqlInstances({ node, onlyFailing });
   return {
-    ...useMemo(() => join(instanceRows.result, checkRows.result), [instanceRows.result, checkRows.result]),
+    ...useMemo(
+      () => join(instanceRows.result, checkRows.result, sql.instances),
+      [instanceRows.result, checkRows.result, sql.instances],
+    ),
+    warning: sql.warning,
     error: instanceRows.error ?? checkRows.error,
-    isLoaded: !!instanceRows.result && !!checkRows.result,
+    isLoaded: !!instanceRows.result && !!checkRows.result && sql.isLoaded,
   };
 }
 
 /** @param {{ service: string }} props the selected service, or an empty string for all */
 export function ServicesView({ service }) {
-  const { instances, checks, error, isLoaded } = useCatalog({});
+  const { instances, checks, warning, error, isLoaded } = useCatalog({});
   const header = pageHeader(
     "Services",
     "Instances and their health checks, failing ones first",
@@ -154,6 +160,7 @@ export function ServicesView({ service }) {
     return div(
       "stack",
       header,
+      warning,
       div(
         "card",
         empty("services", "No services are registered", "Register one on any node, and it appears here:", command),
@@ -175,6 +182,7 @@ export function ServicesView({ service }) {
   return div(
     "stack",
     header,
+    warning,
     div(
       "stats",
       stat(
@@ -291,13 +299,13 @@ export function Catalog({ title, service = "", instances, checks }) {
 
 /**
  * Shows the failing checks, and the others on request.
- * @param {{ checks: Check[] }} props
+ * @param {{ checks: Check[], query?: string }} props `query` is that which defines the instance
  */
-function InstanceChecks({ checks }) {
+function InstanceChecks({ checks, query }) {
   const [isExpanded, setExpanded] = useState(false);
   const failing = checks.filter((check) => check.status !== "passing");
   const passing = checks.length - failing.length;
-  if (checks.length === 0) return span("muted", "No checks");
+  if (checks.length === 0) return span("muted", query ? `Row of the query ${query}` : "No checks");
   return div(
     "",
     ul(
@@ -322,8 +330,9 @@ function InstanceChecks({ checks }) {
 /**
  * @param {import("./rows.js").Result | undefined} instanceRows
  * @param {import("./rows.js").Result | undefined} checkRows
+ * @param {import("./sql-instances.js").SqlInstance[]} sqlInstances
  */
-function join(instanceRows, checkRows) {
+function join(instanceRows, checkRows, sqlInstances) {
   const rows = existingRows(instanceRows).map((row) => row.values.map(display));
   /** @type {Check[]} */
   const checks = existingRows(checkRows).map((row) => {
@@ -353,27 +362,70 @@ function join(instanceRows, checkRows) {
       changedAt: 0,
     });
   }
+  for (const each of sqlInstances) checks.push(...derivedChecks(each));
   checks.sort(failingFirst);
   const byOwner = Map.groupBy(checks, (check) => keyOf(check.node, check.instance));
+  /** @type {(node: string, id: string) => Check[]} */
+  const checksOf = (node, id) =>
+    [...(byOwner.get(keyOf(node, "")) ?? []), ...(byOwner.get(keyOf(node, id)) ?? [])].sort(failingFirst);
   /** @type {Instance[]} */
   const instances = rows.map(
     ([service = "", node = "", id = "", host = "", port, tags = "", datacenter = "", status, meta = ""]) => ({
       service,
       node,
       id,
-      address: port === "0" ? host : `${host.includes(":") ? `[${host}]` : host}:${port}`,
+      address: hostAndPort(host, Number(port)),
       tags: parseTags(tags),
       meta,
       datacenter,
       status: toHealth(status),
-      checks: [...(byOwner.get(keyOf(node, "")) ?? []), ...(byOwner.get(keyOf(node, id)) ?? [])].sort(failingFirst),
+      checks: checksOf(node, id),
     }),
   );
+  const registered = new Set(sqlInstances.length > 0 ? instances.map((each) => keyOf(each.node, each.id)) : []);
+  // The poll may be older than the registration that has replaced a row.
+  for (const each of sqlInstances.filter(({ node, id }) => !registered.has(keyOf(node, id)))) {
+    instances.push({
+      ...each,
+      address: hostAndPort(each.address, each.port),
+      meta: JSON.stringify(each.meta),
+      status: toHealth(each.status),
+      checks: checksOf(each.node, each.id),
+    });
+  }
   instances.sort(
     (a, b) => RANKS[a.status] - RANKS[b.status] || compareText(a.service, b.service) || failingFirst(a, b),
   );
   return { instances, checks };
 }
+
+/**
+ * Returns the failing checks that the node derives for an instance, and that no table has.
+ * @param {import("./sql-instances.js").SqlInstance} instance
+ * @returns {Check[]}
+ */
+function derivedChecks({ node, id, checks }) {
+  const names = new Map([
+    ["serfHealth", "Reachability"],
+    [`_reachability:${id}`, "Reachability"],
+    [`_row_status:${id}`, "Row status"],
+  ]);
+  return checks
+    .filter((check) => check.status !== "passing" && names.has(check.id))
+    .map((check) => ({
+      node,
+      id: `${check.id} ${id}`,
+      name: names.get(check.id) ?? "",
+      instance: id,
+      type: check.type || "gossip",
+      status: toHealth(check.status),
+      output: check.output,
+      changedAt: 0,
+    }));
+}
+
+/** @type {(host: string, port: number) => string} */
+const hostAndPort = (host, port) => (port === 0 ? host : `${host.includes(":") ? `[${host}]` : host}:${port}`);
 
 /** @type {(a: Check | Instance, b: Check | Instance) => number} */
 const failingFirst = (a, b) =>

@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /// Executes a [ServiceRequest]. Thread-safe.
 public final class ServiceCommands implements AdminHandler<ServiceRequest> {
@@ -150,7 +151,7 @@ public final class ServiceCommands implements AdminHandler<ServiceRequest> {
     }
   }
 
-  private static Map<String, Object> json(Instance instance) {
+  static Map<String, Object> json(Instance instance) {
     var json = new LinkedHashMap<String, Object>();
     json.put("service", instance.service().name());
     json.put("id", instance.service().id());
@@ -160,6 +161,7 @@ public final class ServiceCommands implements AdminHandler<ServiceRequest> {
     json.put("port", (long) instance.service().port());
     json.put("tags", instance.service().tags());
     json.put("meta", instance.service().meta());
+    json.put("query", Objects.requireNonNullElse(instance.query(), ""));
     json.put("status", instance.status().label());
     json.put("unsupervised", instance.isUnsupervised());
     json.put("checks", instance.allChecks().stream().map(ServiceCommands::json).toList());

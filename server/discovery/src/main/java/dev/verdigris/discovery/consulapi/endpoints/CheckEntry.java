@@ -4,6 +4,7 @@ import dev.verdigris.discovery.catalog.Catalog;
 import dev.verdigris.discovery.model.Check;
 import dev.verdigris.discovery.model.Instance;
 import dev.verdigris.discovery.model.NodeView;
+import dev.verdigris.discovery.model.Status;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -18,10 +19,15 @@ record CheckEntry(NodeView node, @Nullable Instance instance, Check check) {
     return node.checks().stream().map(check -> new CheckEntry(node, null, check));
   }
 
-  /// Returns the instance's own checks.
+  /// Returns the instance's own checks, for a list of checks. The row of a query is listed even while it
+  /// is passing, because Traefik notices that instances come and go only by watching such a list.
   static Stream<CheckEntry> of(Instance instance) {
-    return instance.checks().stream()
-        .map(check -> new CheckEntry(instance.host(), instance, check));
+    String query = instance.query();
+    List<Check> checks =
+        query != null && instance.checks().isEmpty()
+            ? List.of(Check.ofRow(query, instance.service().id(), Status.PASSING))
+            : instance.checks();
+    return checks.stream().map(check -> new CheckEntry(instance.host(), instance, check));
   }
 
   /// Returns the checks that decide the status of an instance.
