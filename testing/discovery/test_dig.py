@@ -140,6 +140,10 @@ def test_sql_zone_of_the_manual_follows_writes_at_another_node(own_cluster: Clus
     await_answers(reader.dns_port, ["A 127.0.0.2", "A 127.0.0.3"], "shop.internal")
     await_answers(reader.dns_port, ["A 127.0.0.3"], "syd.shop.internal")
 
+    writer.write("agent/maintenance?enable=true")
+    await_answers(reader.dns_port, ["A 127.0.0.3"], "shop.internal")
+    writer.write("agent/maintenance?enable=false")
+
     execute("UPDATE machines SET state = 'stopped' WHERE id = '2'")
     await_answers(reader.dns_port, ["A 127.0.0.2"], "shop.internal")
     await_equal(lambda: dig(reader.dns_port, "syd.shop.internal").status, "NXDOMAIN")

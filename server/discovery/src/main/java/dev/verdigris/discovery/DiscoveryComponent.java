@@ -102,7 +102,15 @@ final class DiscoveryComponent implements Component<DiscoveryConfig> {
     var store = new QueryStore(node, catalog);
     queries = store;
     var shared =
-        new DiscoveryContext(context, catalog, registry.health(), registry, files, store, mayServe);
+        new DiscoveryContext(
+            context,
+            catalog,
+            registry.health(),
+            registry.hosts(),
+            registry,
+            files,
+            store,
+            mayServe);
     for (FrontEndType<?> type : FrontEnds.ALL) {
       FrontEnd<?> frontEnd = new FrontEnd<>(type, shared, config);
       created.add("discovery front end", frontEnd.component);

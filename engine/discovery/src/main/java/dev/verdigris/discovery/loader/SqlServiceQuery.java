@@ -31,6 +31,9 @@ final class SqlServiceQuery {
   /// A query that has no result after this time counts as failed until it has one.
   private static final Duration LOAD_WAIT_MAX = Duration.ofSeconds(30);
 
+  /// The same while the previous result is served, which is better than errors.
+  private static final Duration RELOAD_WAIT_MAX = Duration.ofMinutes(5);
+
   /// A result that does not fit is read again after this time, plus 20 times that of its last load.
   private static final Duration RELOAD_DELAY = Duration.ofSeconds(5);
 
@@ -136,9 +139,8 @@ final class SqlServiceQuery {
     subscription = next;
     isLoading = true;
     loadBegan = node.now();
-    setTimer(
-        LOAD_WAIT_MAX,
-        () -> fail("it has not returned all rows within " + LOAD_WAIT_MAX.toSeconds() + " s"));
+    Duration wait = problem == null ? RELOAD_WAIT_MAX : LOAD_WAIT_MAX;
+    setTimer(wait, () -> fail("it has not returned all rows within " + wait.toSeconds() + " s"));
     next.follower = node.store().follow(sql, next);
   }
 

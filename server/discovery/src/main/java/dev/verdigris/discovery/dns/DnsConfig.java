@@ -27,7 +27,12 @@ public record DnsConfig(
   /// A zone that is defined by a query.
   ///
   /// @param name in lowercase and without a final dot
-  public record SqlZone(String name, String query, int ttlSeconds) {}
+  /// @param onlyRoutable whether to leave out the records of hosts that are not routable
+  public record SqlZone(String name, String query, int ttlSeconds, boolean onlyRoutable) {
+    public SqlZone(String name, String query, int ttlSeconds) {
+      this(name, query, ttlSeconds, true);
+    }
+  }
 
   public DnsConfig {
     addresses = List.copyOf(addresses);

@@ -4,6 +4,7 @@ import dev.verdigris.component.Component;
 import dev.verdigris.component.Metric;
 import dev.verdigris.component.sockets.SocketBinder;
 import dev.verdigris.discovery.catalog.Catalog;
+import dev.verdigris.discovery.hosts.Host;
 import dev.verdigris.discovery.queries.QueryIndex;
 import dev.verdigris.live.LiveQueries;
 import dev.verdigris.node.lifecycle.ReloadFailedException;
@@ -12,6 +13,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
@@ -20,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// Serves DNS. Without an address, it loads neither the server nor the DNS library.
 final class DnsFrontEnd implements Component<DnsConfig> {
   private final Catalog catalog;
+  private final Supplier<Map<String, Host>> hosts;
   private final Supplier<QueryIndex> queries;
   private final Supplier<LiveQueries> liveQueries;
   private final DnsConfig config;
@@ -31,6 +34,7 @@ final class DnsFrontEnd implements Component<DnsConfig> {
 
   DnsFrontEnd(
       Catalog catalog,
+      Supplier<Map<String, Host>> hosts,
       Supplier<QueryIndex> queries,
       Supplier<LiveQueries> liveQueries,
       DnsConfig config,
@@ -41,6 +45,7 @@ final class DnsFrontEnd implements Component<DnsConfig> {
     this.sockets = sockets;
     this.mayServe = mayServe;
     this.catalog = catalog;
+    this.hosts = hosts;
     this.queries = queries;
     this.liveQueries = liveQueries;
     this.config = config;
@@ -74,7 +79,8 @@ final class DnsFrontEnd implements Component<DnsConfig> {
     if (started != null) {
       started.reconfigure(next);
     } else if (!next.addresses().isEmpty()) {
-      service = new DnsService(catalog, queries, liveQueries, next, stats, sockets, mayServe);
+      service =
+          new DnsService(catalog, hosts, queries, liveQueries, next, stats, sockets, mayServe);
     }
   }
 

@@ -67,6 +67,8 @@ public final class DnsSection implements FrontEndType<DnsConfig> {
       Key.of(ZONES + ".*.query", Types.TEXT).required().reloadable();
   private static final Key<Long> ZONE_TTL =
       Key.of(ZONES + ".*.ttl_secs", TTL_SECONDS).orElse(0L).reloadable();
+  private static final Key<Boolean> ZONE_ONLY_ROUTABLE =
+      Key.of(ZONES + ".*.only_routable", Types.FLAG).orElse(true).reloadable();
 
   private static InetSocketAddress recursor(Setting setting) throws InvalidValueException {
     InetAddress ip = NetUtil.createInetAddressFromIpAddressString(Types.TEXT.read(setting));
@@ -105,6 +107,7 @@ public final class DnsSection implements FrontEndType<DnsConfig> {
     var frontEnd =
         new DnsFrontEnd(
             context.catalog(),
+            context.hosts()::all,
             context.queries()::current,
             node::liveQueries,
             config,
@@ -129,7 +132,8 @@ public final class DnsSection implements FrontEndType<DnsConfig> {
         FORWARD_NETWORKS,
         ZONE_NAME,
         ZONE_QUERY,
-        ZONE_TTL);
+        ZONE_TTL,
+        ZONE_ONLY_ROUTABLE);
   }
 
   @Override
@@ -196,6 +200,7 @@ public final class DnsSection implements FrontEndType<DnsConfig> {
     return new DnsConfig.SqlZone(
         values.get(ZONE_NAME, zone),
         values.get(ZONE_QUERY, zone),
-        Math.toIntExact(values.get(ZONE_TTL, zone)));
+        Math.toIntExact(values.get(ZONE_TTL, zone)),
+        values.get(ZONE_ONLY_ROUTABLE, zone));
   }
 }

@@ -4,6 +4,7 @@ import dev.verdigris.component.Component;
 import dev.verdigris.component.sockets.SocketBinder;
 import dev.verdigris.discovery.catalog.Catalog;
 import dev.verdigris.discovery.frontend.StartupHold;
+import dev.verdigris.discovery.hosts.Host;
 import dev.verdigris.discovery.queries.QueryIndex;
 import dev.verdigris.live.LiveQueries;
 import dev.verdigris.node.status.NodeProblem;
@@ -11,6 +12,7 @@ import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -20,6 +22,7 @@ final class DnsService implements AutoCloseable {
   private static final System.Logger LOG = Component.logger(DnsService.class);
 
   private final Catalog catalog;
+  private final Supplier<Map<String, Host>> hosts;
   private final Supplier<QueryIndex> queries;
   private final Supplier<LiveQueries> liveQueries;
   private final DnsStats stats;
@@ -28,6 +31,7 @@ final class DnsService implements AutoCloseable {
 
   DnsService(
       Catalog catalog,
+      Supplier<Map<String, Host>> hosts,
       Supplier<QueryIndex> queries,
       Supplier<LiveQueries> liveQueries,
       DnsConfig config,
@@ -36,6 +40,7 @@ final class DnsService implements AutoCloseable {
       CompletableFuture<Void> mayServe)
       throws IOException {
     this.catalog = catalog;
+    this.hosts = hosts;
     this.queries = queries;
     this.liveQueries = liveQueries;
     this.stats = stats;
@@ -77,7 +82,9 @@ final class DnsService implements AutoCloseable {
               .filter(zone -> zone.config().equals(definition))
               .findFirst()
               .orElseGet(
-                  () -> SqlZone.start(definition, catalog, liveQueries.get(), SqlZone.ROWS_MAX)));
+                  () ->
+                      SqlZone.start(
+                          definition, catalog, hosts, liveQueries.get(), SqlZone.ROWS_MAX)));
     }
     return List.copyOf(next);
   }

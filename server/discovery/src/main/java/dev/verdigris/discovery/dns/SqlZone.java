@@ -6,6 +6,7 @@ import dev.verdigris.discovery.catalog.Topic;
 import dev.verdigris.discovery.dns.SqlZoneRecords.InvalidException;
 import dev.verdigris.discovery.environment.ResultListener;
 import dev.verdigris.discovery.environment.SkippedRows;
+import dev.verdigris.discovery.hosts.Host;
 import dev.verdigris.discovery.runtime.QueryFollower;
 import dev.verdigris.live.LiveQueries;
 import dev.verdigris.node.status.NodeProblem;
@@ -13,8 +14,10 @@ import dev.verdigris.node.status.ProblemCode;
 import java.lang.System.Logger.Level;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.ExtendedErrorCodeOption;
 import org.xbill.DNS.Name;
@@ -39,6 +42,7 @@ final class SqlZone implements Zone, AutoCloseable {
   private final DnsConfig.SqlZone config;
   private final Name origin;
   private final Catalog catalog;
+  private final Supplier<Map<String, Host>> hosts;
   private final LiveQueries liveQueries;
   private final int rowsMax;
   private final Catalog.Watch readiness;
@@ -50,8 +54,14 @@ final class SqlZone implements Zone, AutoCloseable {
   private @Nullable QueryFollower follower; // guarded by `this`
   private boolean isClosed; // guarded by `this`
 
-  private SqlZone(DnsConfig.SqlZone config, Catalog catalog, LiveQueries liveQueries, int rowsMax) {
+  private SqlZone(
+      DnsConfig.SqlZone config,
+      Catalog catalog,
+      Supplier<Map<String, Host>> hosts,
+      LiveQueries liveQueries,
+      int rowsMax) {
     this.catalog = catalog;
+    this.hosts = config.onlyRoutable() ? hosts : Map::of;
     this.config = config;
     this.origin = Names.child(config.name(), Name.root);
     this.liveQueries = liveQueries;
@@ -59,9 +69,14 @@ final class SqlZone implements Zone, AutoCloseable {
     this.readiness = catalog.watch(Topic.Listing.NODES, this::followIfReady);
   }
 
+  /// @param hosts returns the current hosts by name, and the same map while they are unchanged
   static SqlZone start(
-      DnsConfig.SqlZone config, Catalog catalog, LiveQueries liveQueries, int rowsMax) {
-    var zone = new SqlZone(config, catalog, liveQueries, rowsMax);
+      DnsConfig.SqlZone config,
+      Catalog catalog,
+      Supplier<Map<String, Host>> hosts,
+      LiveQueries liveQueries,
+      int rowsMax) {
+    var zone = new SqlZone(config, catalog, hosts, liveQueries, rowsMax);
     zone.followIfReady();
     return zone;
   }
@@ -83,7 +98,7 @@ final class SqlZone implements Zone, AutoCloseable {
   @Override
   public Answer lookup(Name name, int type) {
     SqlZoneTable current = table;
-    return current == null ? UNAVAILABLE : current.lookup(name, type);
+    return current == null ? UNAVAILABLE : current.lookup(name, type, hosts.get());
   }
 
   /// The result completes when the zone is served for the first time.

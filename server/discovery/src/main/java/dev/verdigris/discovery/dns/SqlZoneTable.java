@@ -1,6 +1,7 @@
 package dev.verdigris.discovery.dns;
 
 import dev.verdigris.discovery.dns.SqlZoneRecords.Entry;
+import dev.verdigris.discovery.hosts.Host;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -15,9 +16,6 @@ import org.xbill.DNS.Type;
 /// The records of a SQL zone, by name. One thread changes the table, and the `dns` thread reads
 /// what that thread has published.
 final class SqlZoneTable {
-  /// The records of one type at a name.
-  private record Typed(int type, RecordSet records) {}
-
   /// The rows at a name, and the number of rows at or below it.
   private static final class Rows {
     private final List<Rdata> own = new ArrayList<>(1);
@@ -32,7 +30,11 @@ final class SqlZoneTable {
 
   /// The record sets of every name that exists, ordered by type. A name that only has names below
   /// it has none.
-  private final Map<Name, List<Typed>> published = new ConcurrentHashMap<>();
+  private final Map<Name, List<HostedRecords>> published = new ConcurrentHashMap<>();
+
+  // Confined to the `dns` thread. Records remember the version, so that they retain no old hosts.
+  private Map<String, Host> lastHosts = Map.of();
+  private long hostsVersion;
 
   SqlZoneTable(Name origin) {
     this.origin = origin;
@@ -91,19 +93,18 @@ final class SqlZoneTable {
     removed = new HashSet<>();
   }
 
-  private static List<Typed> byType(List<Rdata> records) {
+  private static List<HostedRecords> byType(List<Rdata> records) {
     var groups = new TreeMap<Integer, List<Rdata>>();
     for (Rdata record : records) {
       groups.computeIfAbsent(record.type(), _ -> new ArrayList<>()).add(record);
     }
-    return groups.entrySet().stream()
-        .map(group -> new Typed(group.getKey(), RecordSet.of(group.getValue())))
-        .toList();
+    return groups.values().stream().map(HostedRecords::new).toList();
   }
 
-  /// Looks up a name, or else the wildcard at its closest existing ancestor (RFC 4592).
-  Answer lookup(Name name, int type) {
-    List<Typed> sets = published.get(name);
+  /// Looks up a name, or else the wildcard at its closest existing ancestor (RFC 4592). A name
+  /// whose records are all left out still exists, so no wildcard replaces it.
+  Answer lookup(Name name, int type, Map<String, Host> hosts) {
+    List<HostedRecords> sets = published.get(name);
     if (sets == null) {
       int missingLabels = 1;
       while (!published.containsKey(new Name(name, missingLabels))) {
@@ -114,13 +115,26 @@ final class SqlZoneTable {
     if (sets == null) {
       return Answer.NO_SUCH_NAME;
     }
+    return select(sets, type, hosts);
+  }
+
+  @SuppressWarnings("ReferenceEquality") // each change of the hosts replaces the map
+  private Answer select(List<HostedRecords> sets, int type, Map<String, Host> hosts) {
+    if (hosts != lastHosts) {
+      lastHosts = hosts;
+      hostsVersion++;
+    }
     // A CNAME record cannot share its name with other records, so those take precedence.
     if (sets.size() == 1 && sets.getFirst().type() == Type.CNAME) {
-      return new Answer.Alias(sets.getFirst().records());
+      RecordSet aliases = sets.getFirst().select(hosts, hostsVersion);
+      return aliases.isEmpty() ? Answer.NO_DATA : new Answer.Alias(aliases);
     }
-    for (Typed set : sets) {
+    for (HostedRecords set : sets) {
       if (set.type() != Type.CNAME && (set.type() == type || type == Type.ANY)) {
-        return Answer.of(set.records());
+        RecordSet records = set.select(hosts, hostsVersion);
+        if (!records.isEmpty()) {
+          return Answer.of(records);
+        }
       }
     }
     return Answer.NO_DATA;

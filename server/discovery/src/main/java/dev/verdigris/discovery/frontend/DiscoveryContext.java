@@ -3,6 +3,7 @@ package dev.verdigris.discovery.frontend;
 import dev.verdigris.component.ComponentContext;
 import dev.verdigris.discovery.catalog.MemoryCatalog;
 import dev.verdigris.discovery.healthtracker.HealthTracker;
+import dev.verdigris.discovery.hosts.HostView;
 import dev.verdigris.discovery.queries.QueryStore;
 import dev.verdigris.discovery.registry.Registry;
 import dev.verdigris.discovery.runtime.DefinitionFiles;
@@ -16,6 +17,7 @@ public record DiscoveryContext(
     ComponentContext server,
     MemoryCatalog catalog,
     HealthTracker health,
+    HostView hosts,
     Registry registry,
     DefinitionFiles files,
     QueryStore queries,

@@ -4,6 +4,8 @@ import static dev.verdigris.discovery.dns.DnsFixture.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.component.sockets.SocketBinder;
+import dev.verdigris.discovery.hosts.Host;
+import dev.verdigris.discovery.hosts.Host.State;
 import dev.verdigris.discovery.model.Service;
 import dev.verdigris.discovery.queries.QueryIndex;
 import dev.verdigris.live.LiveConfig;
@@ -33,6 +35,7 @@ class SqlZoneTest {
 
   private final DnsFixture dns = DnsFixture.ready();
   private final List<SqlZone> zones = new ArrayList<>();
+  private Map<String, Host> hosts = Map.of();
   private Store store;
   private LiveQueries live;
 
@@ -118,6 +121,58 @@ class SqlZoneTest {
   }
 
   @Test
+  void leavesOutTheRecordsOfHostsThatAreNotRoutable() {
+    insertHosted(
+        """
+        ('app', NULL, '10.2.0.1', 'b'), ('app', NULL, '10.2.0.2', 'c'), ('app', NULL, '10.2.0.3', NULL),
+        ('app', NULL, '10.2.0.4', 'stranger'), ('shared', NULL, '10.2.0.5', 'b'),
+        ('shared', NULL, '10.2.0.5', 'c'), ('only', NULL, '10.2.0.1', 'b'),
+        ('alias', 'CNAME', 'example.com', 'b'), ('*', NULL, '10.2.0.9', NULL)
+        """);
+    serve("internal", ALL, 100);
+    awaitAnswer("app.internal", "A", "A 10.2.0.1; A 10.2.0.2; A 10.2.0.3; A 10.2.0.4");
+
+    hosts = Map.of("b", host(State.DOWN, false), "c", host(State.UNSUPERVISED, false));
+    assertThat(dns.lookup("app.internal", "A")).isEqualTo("A 10.2.0.2; A 10.2.0.3; A 10.2.0.4");
+    assertThat(dns.lookup("shared.internal", "A")).isEqualTo("A 10.2.0.5");
+    assertThat(dns.lookup("only.internal", "A")).isEqualTo("NODATA");
+    assertThat(dns.lookup("alias.internal", "A")).isEqualTo("NODATA");
+
+    hosts = Map.of("b", host(State.ALIVE, false), "c", host(State.REMOVED, false));
+    assertThat(dns.lookup("app.internal", "A")).isEqualTo("A 10.2.0.1; A 10.2.0.3; A 10.2.0.4");
+    assertThat(dns.lookup("shared.internal", "A")).isEqualTo("A 10.2.0.5");
+    assertThat(dns.lookup("only.internal", "A")).isEqualTo("A 10.2.0.1");
+  }
+
+  @Test
+  void isolatedNodeFallsBackToTheLastKnownHostsOnlyForANameWithoutOthers() {
+    insertHosted(
+        """
+        ('app', NULL, '10.2.0.1', 'a'), ('app', NULL, '10.2.0.2', 'b'), ('far', 'TXT', 'note', NULL),
+        ('far', NULL, '10.2.0.2', 'b'), ('far', NULL, '10.2.0.3', 'c')
+        """);
+    hosts =
+        Map.of(
+            "a", host(State.ALIVE, false),
+            "b", host(State.UNREACHABLE, true),
+            "c", host(State.DOWN, false));
+    serve("internal", ALL, 100);
+
+    awaitAnswer("app.internal", "A", "A 10.2.0.1");
+    assertThat(dns.lookup("far.internal", "A")).isEqualTo("A 10.2.0.2");
+  }
+
+  @Test
+  void keepsTheRecordsOfAllHostsWithoutOnlyRoutable() {
+    insertHosted("('app', NULL, '10.2.0.1', 'b')");
+    hosts = Map.of("b", host(State.DOWN, false));
+
+    serve(new DnsConfig.SqlZone("internal", ALL, 0, false), 100);
+
+    awaitAnswer("app.internal", "A", "A 10.2.0.1");
+  }
+
+  @Test
   void skipsAndCountsInvalidRowsUntilTheyAreCorrected() {
     insert(
         """
@@ -154,7 +209,9 @@ class SqlZoneTest {
   @Test
   void loadsWhenTheNodeHasCaughtUp() {
     var starting = new DnsFixture();
-    zones.add(SqlZone.start(new DnsConfig.SqlZone("internal", ALL, 0), starting.catalog, live, 9));
+    zones.add(
+        SqlZone.start(
+            new DnsConfig.SqlZone("internal", ALL, 0), starting.catalog, Map::of, live, 9));
     starting.responder =
         new Responder(
             starting.catalog, () -> QueryIndex.EMPTY, zones, DnsFixture.CONFIG, starting.stats);
@@ -207,6 +264,7 @@ class SqlZoneTest {
     var frontEnd =
         new DnsFrontEnd(
             dns.catalog,
+            Map::of,
             () -> QueryIndex.EMPTY,
             () -> live,
             withZone("one"),
@@ -239,7 +297,11 @@ class SqlZoneTest {
   }
 
   private SqlZone serve(String name, String query, int rowsMax) {
-    zones.add(SqlZone.start(new DnsConfig.SqlZone(name, query, 7), dns.catalog, live, rowsMax));
+    return serve(new DnsConfig.SqlZone(name, query, 7), rowsMax);
+  }
+
+  private SqlZone serve(DnsConfig.SqlZone config, int rowsMax) {
+    zones.add(SqlZone.start(config, dns.catalog, () -> hosts, live, rowsMax));
     dns.responder =
         new Responder(dns.catalog, () -> QueryIndex.EMPTY, zones, DnsFixture.CONFIG, dns.stats);
     return zones.getLast();
@@ -261,6 +323,18 @@ class SqlZoneTest {
         "INSERT INTO records(id, name, type, value) SELECT abs(random()), * FROM (VALUES "
             + rows
             + ")");
+  }
+
+  /// @param rows values for `name`, `type`, `value` and `node`
+  private void insertHosted(String rows) {
+    execute(
+        "INSERT INTO records(id, name, type, value, node) SELECT abs(random()), * FROM (VALUES "
+            + rows
+            + ")");
+  }
+
+  private static Host host(State state, boolean isLastKnown) {
+    return new Host("", null, "", state, 0, 0, Map.of(), isLastKnown, false);
   }
 
   private void execute(String sql) {
