@@ -375,7 +375,7 @@ browserTest("the services view and the host view show the rows of a query", asyn
   await follow(page, "fra");
   await see(region(page, "Services"), "m-1");
   await fra.write("DELETE FROM events WHERE id < 0");
-  await open(page, ams, "services/shop");
+  await page.goBack();
   await see(page, "No matching instances");
 });
 

@@ -55,12 +55,13 @@ class DnsAndXdsConfigTest {
             name = "other"
             query = "SELECT 2"
             ttl_secs = 5
+            only_routable = false
             """);
 
     assertThat(config.zones())
         .containsExactly(
             new DnsConfig.SqlZone("corp.internal", "SELECT 1", 0),
-            new DnsConfig.SqlZone("other", "SELECT 2", 5));
+            new DnsConfig.SqlZone("other", "SELECT 2", 5, false));
   }
 
   @ParameterizedTest
@@ -73,6 +74,9 @@ class DnsAndXdsConfigTest {
           dns_addr = '127.0.0.1:70000' | followed by a port
           dns_udp_max_bytes = 100 | from 512 to 8192
           dns_zones = [{name = 'internal'}] | query is missing
+          sql_services = [{name = 'machines'}] | query is missing
+          sql_services = [{name = 'a b', query = 'x'}] | 1 to 63 letters
+          sql_services = [{name = 'a', query = 'x'}, {name = 'a', query = 'y'}] | are named a
           dns_zones = [{name = 'CONSUL', query = 'SELECT 1'}] | has the same name
           xds_addr = '192.0.2.1:8502' | would list all services for any client
           xds_tls.cert_file = '/c.pem' | key_file is missing

@@ -11,6 +11,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Converts the rows of a query in `discovery.sql_services` to instances, within the limits of a
@@ -18,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 public final class SqlInstanceParser {
   private static final List<String> REQUIRED = List.of("service", "id", "node", "address", "port");
   private static final List<String> OPTIONAL = List.of("tags", "meta", "weight", "status");
+
+  /// Arithmetic in SQL often yields a REAL.
+  private static final Pattern INTEGER = Pattern.compile("(\\d{1,9})(\\.0)?");
 
   /// The size of each cache. A full cache is cleared.
   private static final int SHARED_VALUES_MAX = 1024;
@@ -100,16 +105,15 @@ public final class SqlInstanceParser {
   private int integer(List<@Nullable String> row, String column, int min, int max)
       throws InvalidDefinitionException {
     String text = value(row, column);
-    double number;
-    try {
-      number = text == null ? min : Double.parseDouble(text);
-    } catch (NumberFormatException _) {
-      number = Double.NaN;
+    if (text == null) {
+      return min;
     }
-    if (number != (int) number || number < min || number > max) {
+    Matcher digits = INTEGER.matcher(text);
+    int number = digits.matches() ? Integer.parseInt(digits.group(1)) : -1;
+    if (number < min || number > max) {
       throw Fields.mismatch(column, "an integer from " + min + " to " + max, text);
     }
-    return (int) number;
+    return number;
   }
 
   private Status status(List<@Nullable String> row) throws InvalidDefinitionException {
