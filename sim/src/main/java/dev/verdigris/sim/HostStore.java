@@ -6,6 +6,7 @@ import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
+import dev.verdigris.model.Dependencies;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.EpochState;
 import dev.verdigris.protocol.GcHorizon;
@@ -63,6 +64,15 @@ interface HostStore extends AutoCloseable {
   /// Applies remote changesets and returns the version vector entries that changed.
   SortedMap<ActorId, ActorVersions> apply(Effect.Apply effect);
 
+  /// Returns whether later versions can overwrite parts of earlier ones.
+  default boolean overwritesCells() {
+    return false;
+  }
+
+  default Dependencies loadProvisionalVersions() {
+    return Dependencies.NONE;
+  }
+
   default EpochState loadEpochs() {
     return EpochState.NONE;
   }
@@ -82,6 +92,11 @@ interface HostStore extends AutoCloseable {
 
   /// Returns the chunks of a local transaction.
   List<Changeset.Full> read(DbVersion own);
+
+  /// Returns the chunks of a local transaction, with their dependencies.
+  default List<Changeset.Full> readForBroadcast(Commit commit) {
+    return read(commit.version());
+  }
 
   void read(Need need, ChunkSink sink);
 

@@ -27,6 +27,10 @@ final class SimHost {
   Duration commitDelay = Duration.ZERO;
   double applyFailureRate;
 
+  /// If set, a transaction of several rows is read back for its broadcast this long after its commit,
+  /// when later ones may have overwritten it.
+  @Nullable Duration readBackDelay;
+
   /// Whether the host's processes get CPU time only intermittently.
   boolean isStarved;
 

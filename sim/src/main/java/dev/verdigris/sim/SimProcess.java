@@ -18,6 +18,7 @@ import dev.verdigris.protocol.SyncEnd;
 import dev.verdigris.protocol.SyncId;
 import dev.verdigris.protocol.SyncMessage;
 import dev.verdigris.protocol.TimerKey;
+import dev.verdigris.protocol.WaitGoal;
 import dev.verdigris.sim.check.LazyAssert;
 import dev.verdigris.sim.network.SimStream;
 import dev.verdigris.sim.schedule.Schedule;
@@ -26,13 +27,16 @@ import dev.verdigris.statemachine.NodeStateMachine;
 import dev.verdigris.statemachine.ProtocolStats;
 import dev.verdigris.store.Commit;
 import dev.verdigris.swim.MemberView;
+import dev.verdigris.sync.DependencyAnnouncer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -65,6 +69,8 @@ final class SimProcess {
   private final ServiceTimes times;
   private final LinkedHashMap<TimerKey, Schedule.Entry> timers = new LinkedHashMap<>();
   private final LinkedHashMap<SyncId, Session> sessions = new LinkedHashMap<>();
+  private final LinkedHashMap<Long, Consumer<Effect.WaitEnded>> waits = new LinkedHashMap<>();
+  private long waitCount;
   private long steps;
   private long acceptedCount;
   private long writerBusyUntilNanos;
@@ -94,6 +100,9 @@ final class SimProcess {
     /// The changes that have been read but not sent.
     final ArrayDeque<SyncMessage.Changes> read = new ArrayDeque<>();
 
+    /// Null until the first request is served.
+    @Nullable DependencyAnnouncer dependencies;
+
     boolean serving;
     boolean reading;
 
@@ -118,6 +127,20 @@ final class SimProcess {
   void kill() {
     alive = false;
     timers.values().forEach(Schedule.Entry::cancel);
+    List.copyOf(waits.keySet()).forEach(id -> endWait(new Effect.WaitEnded(id, false, 0)));
+  }
+
+  /// Begins a client's wait, which fails at the timeout or if the process ends.
+  void await(WaitGoal goal, Duration timeout, Consumer<Effect.WaitEnded> onEnd) {
+    long id = ++waitCount;
+    waits.put(id, onEnd);
+    handle(new Input.BeginWait(id, goal));
+    later(timeout, () -> handle(new Input.CancelWait(id)));
+  }
+
+  private void endWait(Effect.WaitEnded ended) {
+    Consumer<Effect.WaitEnded> onEnd = Objects.requireNonNull(waits.remove(ended.id()));
+    schedule.after(Duration.ZERO, () -> onEnd.accept(ended));
   }
 
   SimHost host() {
@@ -283,11 +306,10 @@ final class SimProcess {
       case Effect.StopTimer(var key) -> stopTimer(key);
       case Effect.Apply apply -> apply(apply);
       case Effect.Reissue reissue -> write(0, () -> reissue(reissue));
-      case Effect.WaitEnded _ ->
-          throw new IllegalStateException("simulated clients do not wait for positions");
+      case Effect.WaitEnded ended -> endWait(ended);
       case Effect.OpenSync(var session, var to, var first) -> openSync(session, to, first);
       case Effect.SendSync(var session, var message) -> sendSync(session, message);
-      case Effect.ServeChanges(var session, var needs) -> serve(session, needs);
+      case Effect.ServeChanges request -> serve(request);
       case Effect.SendSnapshot _, Effect.ReceiveSnapshot _ ->
           throw new IllegalStateException("the simulator does not support snapshots");
       case Effect.GrantSyncCredit(var session, var bytes) -> grant(session, bytes);
@@ -420,7 +442,8 @@ final class SimProcess {
                   new Effect.Apply(
                       world.worldConfig.bugInjection().filterBatch(host.index, batch),
                       effect.epochs(),
-                      effect.pushed()));
+                      effect.pushed(),
+                      effect.provisional()));
           updated.forEach(host.checker::updated);
           publishResolutions();
           world.worldConfig.observer().applied(host, updated);
@@ -463,9 +486,16 @@ final class SimProcess {
       handle(new Input.EpochRenewed(epoch));
     }
     handle(new Input.Committed(commit.actorVersions()));
-    later(
-        times.produce(rowsOf(chunks)),
-        () -> chunks.forEach(chunk -> handle(new Input.LocalChunkRead(chunk))));
+    Duration readBackDelay = host.readBackDelay;
+    if (readBackDelay == null || commit.lastSeq().value() == 0) {
+      later(times.produce(rowsOf(chunks)), () -> broadcast(chunks));
+    } else {
+      later(readBackDelay, () -> broadcast(host.store.readForBroadcast(commit)));
+    }
+  }
+
+  private void broadcast(List<Changeset.Full> chunks) {
+    chunks.forEach(chunk -> handle(new Input.LocalChunkRead(chunk)));
   }
 
   // Sync streams.
@@ -543,10 +573,14 @@ final class SimProcess {
   }
 
   /// Serves requests one at a time at the peer's pace, reading each from the then current database.
-  private void serve(SyncId id, List<Need> needs) {
+  private void serve(Effect.ServeChanges request) {
+    SyncId id = request.session();
     Session session = sessions.get(id);
     if (session != null) {
-      session.needs.addAll(needs);
+      if (session.dependencies == null) {
+        session.dependencies = new DependencyAnnouncer(request.baseline());
+      }
+      session.needs.addAll(request.needs());
       session.serving = true;
       session.end.onDrained(() -> serveMore(id, session));
       serveMore(id, session);
@@ -578,6 +612,13 @@ final class SimProcess {
     }
     var found = new ArrayList<Changeset>();
     host.store.read(need, found::add);
+    SyncMessage announcement =
+        host.store.overwritesCells()
+            ? Objects.requireNonNull(session.dependencies).announce(host.store.versionVector())
+            : null;
+    if (announcement != null) {
+      send(session.end, announcement);
+    }
     later(
         times.readPerRow().multipliedBy(rowsOf(found)),
         () -> {

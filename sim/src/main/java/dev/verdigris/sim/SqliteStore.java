@@ -7,6 +7,7 @@ import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
+import dev.verdigris.model.Dependencies;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.EpochState;
 import dev.verdigris.protocol.GcHorizon;
@@ -195,6 +196,16 @@ class SqliteStore implements HostStore {
   }
 
   @Override
+  public boolean overwritesCells() {
+    return true;
+  }
+
+  @Override
+  public Dependencies loadProvisionalVersions() {
+    return replica().loadProvisionalVersions();
+  }
+
+  @Override
   public EpochState loadEpochs() {
     return replica().loadEpochs();
   }
@@ -244,6 +255,21 @@ class SqliteStore implements HostStore {
             own,
             changeset -> {
               if (changeset instanceof Changeset.Full full) {
+                chunks.add(full);
+              }
+            });
+    return chunks;
+  }
+
+  @Override
+  public List<Changeset.Full> readForBroadcast(Commit commit) {
+    var chunks = new ArrayList<Changeset.Full>();
+    replica()
+        .readForBroadcast(
+            commit.version(),
+            commit.earlierVersions(),
+            changeset -> {
+              if (changeset instanceof Changeset.Full full && full.isFitForBroadcast()) {
                 chunks.add(full);
               }
             });

@@ -157,6 +157,7 @@ final class World {
             host.store.loadEpochs(),
             clock,
             random);
+    node.loadProvisionalVersions(host.store.loadProvisionalVersions());
     var process = new SimProcess(this, host, node);
     host.setProcess(process);
     process.start();

@@ -104,10 +104,10 @@ final class Bugs {
       new BugInjection() {
         @Override
         public List<Effect> filterEffect(int host, Effect effect) {
-          return effect instanceof Effect.ServeChanges(var session, var needs)
+          return effect instanceof Effect.ServeChanges(var session, var needs, var baseline)
               ? List.of(
                   new Effect.ServeChanges(
-                      session, needs.stream().flatMap(Bugs::withoutLast).toList()))
+                      session, needs.stream().flatMap(Bugs::withoutLast).toList(), baseline))
               : List.of(effect);
         }
       };
@@ -119,11 +119,12 @@ final class Bugs {
         @Override
         public List<Effect> filterEffect(int host, Effect effect) {
           return switch (effect) {
-            case Effect.ServeChanges(var session, var needs) ->
+            case Effect.ServeChanges(var session, var needs, var baseline) ->
                 List.of(
                     new Effect.ServeChanges(
                         session,
-                        needs.stream().filter(need -> !(need instanceof Need.Part)).toList()));
+                        needs.stream().filter(need -> !(need instanceof Need.Part)).toList(),
+                        baseline));
             case Effect.Send(_, Message.Push push)
                 when push.rumors().stream()
                     .anyMatch(rumor -> rumor.changeset().seqs().first().value() > 0) ->

@@ -71,6 +71,7 @@ final class InputCodes {
       case SyncMessage.Rejected(var reason) -> kind(43, reason.name().length());
       case SyncMessage.Request(var needs) -> kind(44, needs.size());
       case SyncMessage.Changes _ -> kind(45, 0);
+      case SyncMessage.DependsOn(var needed) -> kind(91, needed.versions().size());
       case SyncMessage.RequestDone _ -> kind(46, 0);
       case SyncMessage.CatchingUp(var contacts, _) -> kind(70, contacts.size());
       case SyncMessage.GroupDigests(var digests) -> kind(73, digests.size());

@@ -53,8 +53,8 @@ class InvariantDetectionTest {
     assertDetected(
         effect ->
             List.of(
-                effect instanceof Effect.ServeChanges(var id, _)
-                    ? new Effect.ServeChanges(id, NEVER_WRITTEN)
+                effect instanceof Effect.ServeChanges(var id, _, var baseline)
+                    ? new Effect.ServeChanges(id, NEVER_WRITTEN, baseline)
                     : effect),
         "which it does not have");
   }

@@ -195,6 +195,10 @@ public final class SimCluster implements AutoCloseable {
         checks.trace.hash());
   }
 
+  World world() {
+    return world;
+  }
+
   Set<Threshold> crossedThresholds() {
     return checks.thresholds.in(world);
   }

@@ -179,7 +179,7 @@ final class Member {
       case Effect.Apply apply -> schedule.after(COMMIT_TIME, () -> apply(apply));
       case Effect.OpenSync(var id, var to, var first) -> openSync(id, to, first);
       case Effect.SendSync(var id, var message) -> sendSync(id, message);
-      case Effect.ServeChanges(var id, var needs) ->
+      case Effect.ServeChanges(var id, var needs, _) ->
           schedule.after(Duration.ZERO, () -> serve(id, needs));
       case Effect.ReceiveSnapshot(var id, _) ->
           handleLater(new Input.SyncReceived(id, new SyncMessage.SnapshotDone(0)));

@@ -219,10 +219,11 @@ public final class ForkDetector {
       List<Epoch> epochs = epochsOf(push.rumors());
       return epochs.isEmpty() ? effect : new Effect.Send(to, push.withEpochs(epochs));
     }
-    if (effect instanceof Effect.Apply(var batch, _, var pushed) && !unsaved.isEmpty()) {
+    if (effect instanceof Effect.Apply(var batch, _, var pushed, var provisional)
+        && !unsaved.isEmpty()) {
       saving = List.copyOf(unsaved);
       unsaved.clear();
-      return new Effect.Apply(batch, saving, pushed);
+      return new Effect.Apply(batch, saving, pushed, provisional);
     }
     if (effect instanceof Effect.OpenSync(var session, var to, var start)
         && start.epochDigest() == null) {

@@ -138,6 +138,35 @@ public final class ActorRecords implements Iterable<ActorRecord> {
     return branch;
   }
 
+  /// Returns the complete versions that `earlier` does not have. It skips the subtrees that both share.
+  public SortedMap<ActorId, RangeSet> completeVersionsBeyond(ActorRecords earlier) {
+    var added = new TreeMap<ActorId, RangeSet>();
+    collectVersionsBeyond(earlier, earlier, added);
+    return added;
+  }
+
+  /// @param same the node of `earlier` that has the same actors as this one, or one of its ancestors
+  private void collectVersionsBeyond(
+      ActorRecords same, ActorRecords earlier, Map<ActorId, RangeSet> added) {
+    if (this == same) {
+      return;
+    }
+    for (int digit = 0; children != null && digit < children.length; digit++) {
+      children[digit].collectVersionsBeyond(
+          same.children == null ? same : same.children[digit], earlier, added);
+    }
+    for (ActorRecord record : records.toList()) {
+      RangeSet versions =
+          record
+              .versions()
+              .completeVersions()
+              .minus(earlier.versionsOf(record.actor()).completeVersions());
+      if (!versions.isEmpty()) {
+        added.put(record.actor(), versions);
+      }
+    }
+  }
+
   public ActorGroup.Digest digest() {
     return new ActorGroup.Digest(size, hash);
   }

@@ -20,6 +20,8 @@ public sealed interface Changeset {
   /// @param lastSeq the last sequence number of the whole transaction
   /// @param timestamp the commit time on the originating node
   /// @param context null if it is unknown, as for a version that release 0.2.0 wrote or relayed
+  /// @param dependencies in a broadcast, the versions that may have overwritten cells of the chunk
+  ///     before its writer read it back. Sync announces dependencies separately
   record Full(
       ActorId actor,
       DbVersion version,
@@ -27,8 +29,21 @@ public sealed interface Changeset {
       SeqRange seqs,
       Seq lastSeq,
       Timestamp timestamp,
-      @Nullable CausalContext context)
+      @Nullable CausalContext context,
+      Dependencies dependencies)
       implements Changeset {
+    /// Creates a chunk without dependencies.
+    public Full(
+        ActorId actor,
+        DbVersion version,
+        List<Change> changes,
+        SeqRange seqs,
+        Seq lastSeq,
+        Timestamp timestamp,
+        @Nullable CausalContext context) {
+      this(actor, version, changes, seqs, lastSeq, timestamp, context, Dependencies.NONE);
+    }
+
     /// Creates a chunk whose context is unknown.
     public Full(
         ActorId actor,
@@ -63,6 +78,12 @@ public sealed interface Changeset {
       return false;
     }
 
+    /// Returns whether a broadcast can tell the receivers the dependencies, which follow the context.
+    /// Otherwise the chunk is left to sync.
+    public boolean isFitForBroadcast() {
+      return dependencies.isEmpty() || context != null && !dependencies.isUnknown();
+    }
+
     /// Returns whether this chunk covers the whole transaction.
     public boolean coversWholeTransaction() {
       return seqs.first().value() == 0 && seqs.last().equals(lastSeq);
@@ -75,6 +96,9 @@ public sealed interface Changeset {
               + (context == null
                   ? 0
                   : 16L * (context.entries().size() + (context.isAnnotated() ? 1 : 0)));
+      for (RangeSet versions : dependencies.versions().values()) {
+        bytes += FIXED_BYTES + 16L * versions.rangeCount();
+      }
       for (Change change : changes) {
         bytes += change.estimatedBytes();
       }

@@ -8,6 +8,7 @@ import dev.verdigris.model.Epoch;
 import dev.verdigris.model.Position;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.VersionRange;
+import dev.verdigris.versionvector.ProvisionalVersions;
 import dev.verdigris.versionvector.VersionVectorView;
 import java.util.Collection;
 
@@ -16,12 +17,18 @@ import java.util.Collection;
 /// The version numbers alone do not show that, because a fork reuses them. The node must also know
 /// that the position's epoch has reached the version. It then knows the epochs of both its own
 /// copy and the client's, and so whether they can differ.
-record AppliedPositions(VersionVectorView versions, ForkDetector forks, RecoveryBarriers barriers) {
+///
+/// Nor does a stored version count while it is [provisional][ProvisionalVersions].
+record AppliedPositions(
+    VersionVectorView versions,
+    ProvisionalVersions provisional,
+    ForkDetector forks,
+    RecoveryBarriers barriers) {
   boolean contains(Position position) {
     ActorId actor = position.actor();
     long last = position.version();
     long first = firstVersion(position);
-    if (first == 0) {
+    if (first == 0 || provisional.intersects(actor, first, last)) {
       return false;
     }
     RangeSet contested = forks.contested(actor);
@@ -30,6 +37,7 @@ record AppliedPositions(VersionVectorView versions, ForkDetector forks, Recovery
       return stored.contains(new Changeset.Cleared(actor, VersionRange.of(first, last)));
     }
     return barriers.hasPassed(actor)
+        && !provisional.isWaiting() // for the reissued versions
         && stored.completeVersions().containsAll(RangeSet.of(first, last).minus(contested));
   }
 

@@ -9,6 +9,7 @@ import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.ProgressBody;
 import dev.verdigris.protocol.TimerKey;
 import dev.verdigris.protocol.WaitGoal;
+import dev.verdigris.versionvector.ProvisionalVersions;
 import dev.verdigris.versionvector.VersionVectorView;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -53,10 +54,14 @@ public final class PositionWaits {
 
   private int ticks;
 
-  public PositionWaits(ClusterView cluster, VersionVectorView versions, ForkDetector forks) {
+  public PositionWaits(
+      ClusterView cluster,
+      VersionVectorView versions,
+      ProvisionalVersions provisional,
+      ForkDetector forks) {
     this.cluster = cluster;
     barriers = new RecoveryBarriers(cluster, versions, forks, sender);
-    applied = new AppliedPositions(versions, forks, barriers);
+    applied = new AppliedPositions(versions, provisional, forks, barriers);
   }
 
   /// Begins a wait, which ends with an [Effect.WaitEnded].

@@ -1,8 +1,10 @@
 package dev.verdigris.protocol;
 
 import dev.verdigris.model.ActorId;
+import dev.verdigris.model.ActorRecords;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
+import dev.verdigris.model.Dependencies;
 import dev.verdigris.model.Epoch;
 import dev.verdigris.model.NodeAddress;
 import dev.verdigris.model.RangeSet;
@@ -10,6 +12,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
 
 /// An action that the state machine requests from its driver (the node runtime or the simulator).
 /// The driver performs effects in order and reports any result as an [Input].
@@ -28,10 +31,21 @@ public sealed interface Effect {
   /// @param epochs to be stored in the same transaction; if there are any, `batch` may be empty
   /// @param pushed the positions in `batch` of the changesets that came by broadcast. The store leaves
   ///     those to sync that update a row whose tombstone it may have collected
-  record Apply(List<Changeset> batch, List<Epoch> epochs, RangeSet pushed) implements Effect {
+  /// @param provisional replaces the stored provisional versions in the same transaction; null if they
+  ///     have not changed
+  record Apply(
+      List<Changeset> batch,
+      List<Epoch> epochs,
+      RangeSet pushed,
+      @Nullable Dependencies provisional)
+      implements Effect {
     public Apply {
       batch = List.copyOf(batch);
       epochs = List.copyOf(epochs);
+    }
+
+    public Apply(List<Changeset> batch, List<Epoch> epochs, RangeSet pushed) {
+      this(batch, epochs, pushed, null);
     }
 
     public Apply(List<Changeset> batch) {
@@ -56,7 +70,10 @@ public sealed interface Effect {
   /// Reads the requested versions from the database and sends them as [SyncMessage.Changes],
   /// followed by one [SyncMessage.RequestDone]. The result is [Input.SyncServed] or
   /// [Input.SyncClosed]. The data does not pass through the state machine.
-  record ServeChanges(SyncId session, List<Need> needs) implements Effect {
+  ///
+  /// @param baseline this node's versions when the session began. The driver announces later ones with a
+  ///     [SyncMessage.DependsOn], before the changes that it has read since they were stored
+  record ServeChanges(SyncId session, List<Need> needs, ActorRecords baseline) implements Effect {
     public ServeChanges {
       needs = List.copyOf(needs);
     }

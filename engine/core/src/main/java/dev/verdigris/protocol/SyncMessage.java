@@ -4,6 +4,7 @@ import dev.verdigris.model.ActorGroup;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.ClusterId;
+import dev.verdigris.model.Dependencies;
 import dev.verdigris.model.Epoch;
 import dev.verdigris.model.Timestamp;
 import java.util.Arrays;
@@ -133,6 +134,9 @@ public sealed interface SyncMessage {
       needs = List.copyOf(needs);
     }
   }
+
+  /// Versions beyond the server's [State] that may have overwritten cells of the [Changes] that follow.
+  record DependsOn(Dependencies dependencies) implements SyncMessage {}
 
   record Changes(Changeset changeset) implements SyncMessage {}
 

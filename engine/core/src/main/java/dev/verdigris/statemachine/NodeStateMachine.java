@@ -10,6 +10,7 @@ import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.ClusterId;
 import dev.verdigris.model.DbVersion;
+import dev.verdigris.model.Dependencies;
 import dev.verdigris.model.InvariantViolationError;
 import dev.verdigris.model.NodeAddress;
 import dev.verdigris.model.Timestamp;
@@ -44,6 +45,7 @@ import dev.verdigris.sync.SyncClient;
 import dev.verdigris.sync.SyncServer;
 import dev.verdigris.time.HybridClock;
 import dev.verdigris.time.Moment;
+import dev.verdigris.versionvector.ProvisionalVersions;
 import dev.verdigris.versionvector.VersionVectorView;
 import java.util.List;
 import java.util.Map;
@@ -72,6 +74,7 @@ public final class NodeStateMachine {
   private final SyncClient syncClient;
   private final SyncServer syncServer;
   private final VersionVectorView versionVector;
+  private final ProvisionalVersions provisional;
   private final CachedSyncState localState;
   private final PeerClocks clocks;
   private final Bootstrap bootstrap;
@@ -109,6 +112,7 @@ public final class NodeStateMachine {
       RandomGenerator random) {
     this.persistedMembers = List.copyOf(persistedMembers);
     this.versionVector = new VersionVectorView(versionsByActor);
+    provisional = new ProvisionalVersions(self.actor(), this.versionVector);
     localState = new CachedSyncState(this.versionVector);
     clocks = new PeerClocks(clock);
     swim = new Swim(config.swim(), self, clock, random);
@@ -129,13 +133,15 @@ public final class NodeStateMachine {
     shared = new SharedState(self, gcState, config.retention(), forks::contested, clock);
     hasParked = gcState.parked();
     catchUp =
-        new CatchUpTracker(self.actor(), localState, config.catchUpTimeout(), persistedMembers);
+        new CatchUpTracker(
+            self.actor(), localState, provisional, config.catchUpTimeout(), persistedMembers);
 
     syncClient =
         new SyncClient(
             config.sync(),
             self,
             localState,
+            provisional,
             lag,
             shared,
             catchUp,
@@ -144,12 +150,23 @@ public final class NodeStateMachine {
             random);
     syncServer =
         new SyncServer(
-            config.sync(), self.actor(), self.cluster(), localState, shared.gate(), clock);
+            config.sync(),
+            self.actor(),
+            self.cluster(),
+            localState,
+            provisional,
+            shared.gate(),
+            clock);
     membership = new MembershipView(swim, shared.removals(), catchUp);
     outdatedMembers = new OutdatedMembers(membership);
-    waits = new PositionWaits(membership, this.versionVector, forks);
+    waits = new PositionWaits(membership, this.versionVector, provisional, forks);
     bootstrap = new Bootstrap(this.persistedMembers, random);
     memberPersistence = new MemberPersistence(this.persistedMembers);
+  }
+
+  /// Resumes with the provisional versions that the database has stored. Call this before [#start].
+  public void loadProvisionalVersions(Dependencies stored) {
+    provisional.load(stored);
   }
 
   /// Starts the protocols. Call this once, before [#handle].
@@ -161,7 +178,7 @@ public final class NodeStateMachine {
     swim.start(persistedMembers, now, out);
     runBootstrap(now, out);
     MemberPersistence.startTimer(out);
-    flushSync(now, withEpochs(out));
+    flushSync(now, completing(out));
   }
 
   /// Applies the settings that can change at runtime: the broadcast mode, batching and the
@@ -176,12 +193,18 @@ public final class NodeStateMachine {
 
   /// Processes one input and passes the resulting effects to `out`, in order.
   public void handle(Input input, Moment now, Consumer<? super Effect> out) {
-    step(input, now, withEpochs(out));
+    step(input, now, completing(out));
   }
 
-  /// Completes the effects of the protocols, which know nothing of epochs.
-  private Consumer<Effect> withEpochs(Consumer<? super Effect> out) {
-    return effect -> out.accept(forks.withEpochs(effect));
+  /// Completes the effects of the protocols, which know nothing of epochs and provisional versions.
+  private Consumer<Effect> completing(Consumer<? super Effect> out) {
+    return effect -> out.accept(forks.withEpochs(withProvisionalVersions(effect)));
+  }
+
+  private Effect withProvisionalVersions(Effect effect) {
+    return effect instanceof Effect.Apply(var batch, var epochs, var pushed, _)
+        ? new Effect.Apply(batch, epochs, pushed, provisional.takeUnsaved())
+        : effect;
   }
 
   private void step(Input input, Moment now, Consumer<? super Effect> out) {
@@ -207,10 +230,11 @@ public final class NodeStateMachine {
         hasParked = parked;
         onApplied(changed, now, out);
       }
-      case Input.VersionsReloaded(var versionsByActor) ->
-          versionsByActor.forEach(
-              (actor, actorVersions) -> updateVersions(actor, actorVersions, now, out));
-      case Input.ApplyFailed _ -> finishBatch(true, now, out);
+      case Input.VersionsReloaded(var versionsByActor) -> updateVersions(versionsByActor, now, out);
+      case Input.ApplyFailed _ -> {
+        provisional.onBatchFailed();
+        finishBatch(true, now, out);
+      }
       case Input.Reissued(var succeeded, var lastChunk) -> {
         forks.onReissued(succeeded, now);
         if (lastChunk != null) { // peers detect the gap before it and sync at once
@@ -297,6 +321,7 @@ public final class NodeStateMachine {
     for (Message.Rumor rumor : push.rumors()) {
       clocks.observeChange(rumor.changeset().timestamp());
       lag.onVersionReported(rumor.changeset().actor(), rumor.changeset().version(), now);
+      provisional.onPushed(rumor.changeset());
       boolean isBatched = push.isBatch() || rumor.changeset().isUrgent();
       boolean mayWait = !isBatched && !broadcast.isRequested(rumor.changeset());
       switch (intake.offerPushed(rumor.changeset(), mayWait ? batching : BatchPolicy.OFF, now)) {
@@ -395,7 +420,7 @@ public final class NodeStateMachine {
 
   private void onApplied(
       SortedMap<ActorId, ActorVersions> changed, Moment now, Consumer<? super Effect> out) {
-    changed.forEach((actor, actorVersions) -> updateVersions(actor, actorVersions, now, out));
+    updateVersions(changed, now, out);
     if (!changed.isEmpty()) {
       syncClient.recordProgress();
     }
@@ -407,6 +432,12 @@ public final class NodeStateMachine {
     intake
         .onBatchFinished(failed)
         .forEach((session, freed) -> syncClient.grantCredit(session, freed, now, out));
+  }
+
+  private void updateVersions(
+      SortedMap<ActorId, ActorVersions> changed, Moment now, Consumer<? super Effect> out) {
+    changed.forEach((actor, actorVersions) -> updateVersions(actor, actorVersions, now, out));
+    provisional.onVersionsChanged();
   }
 
   private void updateVersions(
@@ -481,6 +512,7 @@ public final class NodeStateMachine {
           SyncMessage.Horizon _,
           SyncMessage.Rejected _,
           SyncMessage.Request _,
+          SyncMessage.DependsOn _,
           SyncMessage.RequestDone _,
           SyncMessage.WantSnapshot _,
           SyncMessage.SnapshotPart _,

@@ -11,6 +11,7 @@ import dev.verdigris.protocol.PersistedMember;
 import dev.verdigris.protocol.SyncMessage;
 import dev.verdigris.protocol.SyncState;
 import dev.verdigris.time.Moment;
+import dev.verdigris.versionvector.ProvisionalVersions;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -48,6 +49,7 @@ public final class CatchUpTracker {
 
   private final ActorId self;
   private final CachedSyncState localState;
+  private final ProvisionalVersions provisional;
   private final boolean startedWithData;
   private final List<PersistedMember> formerMembers;
 
@@ -69,6 +71,10 @@ public final class CatchUpTracker {
 
   private Moment startedAt = Moment.START;
   private Moment waitingSince = Moment.START;
+
+  /// Since when only provisional versions have kept this node from being caught up; null if they never have.
+  private @Nullable Moment provisionalSince;
+
   private boolean needsEvaluation = true;
   private boolean hasTimedOut;
   private boolean isCaughtUp;
@@ -110,10 +116,12 @@ public final class CatchUpTracker {
   public CatchUpTracker(
       ActorId self,
       CachedSyncState localState,
+      ProvisionalVersions provisional,
       Duration timeout,
       List<PersistedMember> formerMembers) {
     this.self = self;
     this.localState = localState;
+    this.provisional = provisional;
     this.timeout = timeout;
     this.startedWithData = !localState.state().actors().isEmpty();
     this.formerMembers = List.copyOf(formerMembers);
@@ -299,6 +307,7 @@ public final class CatchUpTracker {
   ///
   /// @param peers the live members; evaluated only if something has changed
   public void flush(Supplier<List<Peer>> peers, Moment now, Consumer<? super Effect> out) {
+    needsEvaluation |= provisionalSince != null && !provisional.isWaiting();
     if (isCaughtUp || !needsEvaluation) {
       return;
     }
@@ -322,6 +331,9 @@ public final class CatchUpTracker {
       return;
     }
     if (isConfirmed || givesUp && met.values().stream().anyMatch(this::sufficesAfterTimeout)) {
+      if (awaitsOverwrites(now)) {
+        return;
+      }
       isCaughtUp = true;
       out.accept(
           new Effect.EmitEvent(
@@ -333,6 +345,16 @@ public final class CatchUpTracker {
       hasTimedOut = true;
       out.accept(new Effect.EmitEvent(new Event.CatchUpTimedOut(now.since(startedAt))));
     }
+  }
+
+  /// Returns whether rows that the peers had may still be missing, because they were overwritten during
+  /// the sync. The wait is limited, since the overwriting versions may be lost.
+  private boolean awaitsOverwrites(Moment now) {
+    if (met.isEmpty() || !provisional.isWaiting()) {
+      return false;
+    }
+    provisionalSince = provisionalSince == null ? now : provisionalSince;
+    return now.since(provisionalSince).compareTo(timeout) < 0;
   }
 
   private boolean sufficesAfterTimeout(PeerProgress peer) {

@@ -22,8 +22,10 @@ import dev.verdigris.protocol.SyncState;
 import dev.verdigris.protocol.TimerKey;
 import dev.verdigris.time.HybridClock;
 import dev.verdigris.time.Moment;
+import dev.verdigris.versionvector.ProvisionalVersions;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -68,6 +70,7 @@ public final class SyncClient {
 
   private ClusterId cluster;
   private final CachedSyncState localState;
+  private final ProvisionalVersions provisional;
   private final LagTracker lag;
   private final SharedState shared;
   private final CatchUpTracker catchUp;
@@ -112,6 +115,7 @@ public final class SyncClient {
       SyncConfig config,
       Identity self,
       CachedSyncState localState,
+      ProvisionalVersions provisional,
       LagTracker lag,
       SharedState shared,
       CatchUpTracker catchUp,
@@ -124,6 +128,7 @@ public final class SyncClient {
     this.cluster = self.cluster();
 
     this.localState = localState;
+    this.provisional = provisional;
     this.lag = lag;
     this.shared = shared;
     this.catchUp = catchUp;
@@ -397,6 +402,7 @@ public final class SyncClient {
       case SyncMessage.Equal(var peerTime) when !session.hasState -> {
         recordCaughtUp(session, peerTime, out);
         catchUp.onEqualState(session.peer, session.peerCatchingUp);
+        provisional.onWholePeerState(Collections.emptySortedMap(), now);
         close(id, SyncEnd.DONE, out);
       }
       case SyncMessage.Rejected(var reason) when !session.hasState -> {
@@ -405,6 +411,8 @@ public final class SyncClient {
         }
         close(id, SyncEnd.REJECTED, out);
       }
+      case SyncMessage.DependsOn(var dependencies) when session.requestsOutstanding > 0 ->
+          provisional.onDependencies(dependencies);
       case SyncMessage.RequestDone _ when session.requestsOutstanding > 0 -> {
         session.requestsOutstanding--;
         session.lastResponseAt = now;
@@ -429,6 +437,7 @@ public final class SyncClient {
           SyncMessage.Start _,
           SyncMessage.Epochs _,
           SyncMessage.Request _,
+          SyncMessage.DependsOn _,
           SyncMessage.Changes _,
           SyncMessage.WantSnapshot _,
           SyncMessage.SnapshotPart _,
@@ -476,7 +485,11 @@ public final class SyncClient {
       return !lost;
     }
     lag.onFetched(changeset);
-    session.changesets++;
+    SyncMessage.State state = session.state;
+    if (session.changesets++ == 0 && state != null) {
+      provisional.onSyncBegun(state.state().actors(), session.hasAllDifferences());
+    }
+    provisional.onSynced(changeset);
     session.hasRepairedLoss |=
         !(changeset instanceof Changeset.Full full)
             || session.startedAt.unixMillis() - full.timestamp().unixMillis()
@@ -538,6 +551,9 @@ public final class SyncClient {
     } else {
       catchUp.onDifferences(
           session.peer, remote, session.hasAllDifferences(), session.peerCatchingUp);
+    }
+    if (session.hasAllDifferences()) {
+      provisional.onWholePeerState(remote.actors(), now);
     }
     session.state = state;
     if (session.check.mayFindServerStale(session.unchecked())) {

@@ -4,10 +4,13 @@ import dev.verdigris.deletion.SyncGate;
 import dev.verdigris.model.ActorGroup;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorRecord;
+import dev.verdigris.model.ActorRecords;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.ClusterId;
+import dev.verdigris.model.Dependencies;
 import dev.verdigris.model.Epoch;
 import dev.verdigris.model.Timestamp;
+import dev.verdigris.model.VersionRange;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Event;
 import dev.verdigris.protocol.GcHorizon;
@@ -19,6 +22,7 @@ import dev.verdigris.protocol.SyncState;
 import dev.verdigris.protocol.TimerKey;
 import dev.verdigris.time.HybridClock;
 import dev.verdigris.time.Moment;
+import dev.verdigris.versionvector.ProvisionalVersions;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -44,6 +48,7 @@ public final class SyncServer {
   private final ActorId self;
   private ClusterId cluster;
   private final CachedSyncState localState;
+  private final ProvisionalVersions provisional;
   private final SyncGate gate;
   private final HybridClock clock;
   private final TreeMap<SyncId, Session> sessions = new TreeMap<>();
@@ -57,6 +62,13 @@ public final class SyncServer {
 
   private static final class Session {
     final ActorId peer;
+
+    /// This node's versions when the session began.
+    final ActorRecords baseline;
+
+    /// The provisional versions that were last sent to the client.
+    Dependencies announced = Dependencies.NONE;
+
     final ArrayDeque<List<Need>> waiting = new ArrayDeque<>();
     boolean serving;
 
@@ -81,7 +93,8 @@ public final class SyncServer {
     /// When the peer last sent a message, or a response last started or finished.
     Moment lastActivityAt;
 
-    Session(ActorId peer, Moment lastActivityAt) {
+    Session(ActorId peer, ActorRecords baseline, Moment lastActivityAt) {
+      this.baseline = baseline;
       this.peer = peer;
       this.lastActivityAt = lastActivityAt;
     }
@@ -92,12 +105,14 @@ public final class SyncServer {
       ActorId self,
       ClusterId cluster,
       CachedSyncState localState,
+      ProvisionalVersions provisional,
       SyncGate gate,
       HybridClock clock) {
     this.config = config;
     this.self = self;
     this.cluster = cluster;
     this.localState = localState;
+    this.provisional = provisional;
     this.gate = gate;
     this.clock = clock;
   }
@@ -133,7 +148,7 @@ public final class SyncServer {
       out.accept(new Effect.CloseSync(id, SyncEnd.DONE));
       return;
     }
-    var session = new Session(first.from(), now);
+    var session = new Session(first.from(), localState.records(), now);
 
     session.ignoresHorizon = !first.comparesKeys();
     sessions.put(id, session);
@@ -278,6 +293,7 @@ public final class SyncServer {
           SyncMessage.Horizon _,
           SyncMessage.Equal _,
           SyncMessage.Rejected _,
+          SyncMessage.DependsOn _,
           SyncMessage.Changes _,
           SyncMessage.RequestDone _,
           SyncMessage.WantSnapshot _,
@@ -317,7 +333,8 @@ public final class SyncServer {
       } else {
         session.serving = true;
         session.lastActivityAt = now;
-        out.accept(new Effect.ServeChanges(id, servable));
+        announceProvisional(id, session, servable, out);
+        out.accept(new Effect.ServeChanges(id, servable, session.baseline));
       }
     }
     if (!session.serving && session.snapshotRequested) {
@@ -325,6 +342,25 @@ public final class SyncServer {
       session.serving = true;
       session.isSendingSnapshot = true;
       out.accept(new Effect.SendSnapshot(id));
+    }
+  }
+
+  /// A version that is provisional on this node is provisional on the client too.
+  private void announceProvisional(
+      SyncId id, Session session, List<Need> needs, Consumer<? super Effect> out) {
+    for (Need need : needs) {
+      VersionRange versions =
+          switch (need) {
+            case Need.Whole(_, var range) -> range;
+            case Need.Part(_, var version, _) -> VersionRange.single(version);
+          };
+      Dependencies needed =
+          provisional.dependenciesOf(
+              need.actor(), versions.first().value(), versions.last().value());
+      if (!needed.isEmpty() && !needed.equals(session.announced)) {
+        session.announced = needed;
+        out.accept(new Effect.SendSync(id, new SyncMessage.DependsOn(needed)));
+      }
     }
   }
 

@@ -7,6 +7,7 @@ import dev.verdigris.model.InvariantViolationError;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// The versions that the database contains for every actor, including the local one. Confined to
 /// the writer thread.
@@ -15,6 +16,9 @@ import java.util.TreeMap;
 /// version that is not stored.
 public final class VersionVector {
   private volatile ActorRecords records;
+
+  /// The records once the transaction that is being committed is published; null if there is none.
+  private volatile @Nullable ActorRecords committing;
 
   /// The number of transactions published.
   private long generation;
@@ -34,6 +38,25 @@ public final class VersionVector {
     return records.versionVector();
   }
 
+  /// Like [#snapshot], but includes every version that another connection may already have read, because
+  /// its transaction is being committed.
+  public SortedMap<ActorId, ActorVersions> readable() {
+    ActorRecords next = committing;
+    return (next == null ? records : next).versionVector();
+  }
+
+  /// Runs `commit`, which makes the transaction durable unless it throws, and [publishes][#publish] it.
+  public SortedMap<ActorId, ActorVersions> commit(PendingVersionVector pending, Runnable commit) {
+    ActorRecords next = records.withAll(pending.changed());
+    committing = next;
+    try {
+      commit.run();
+      return publish(pending, next);
+    } finally {
+      committing = null;
+    }
+  }
+
   /// Starts recording a transaction. Of the pending vectors started from the same state, at most
   /// one can be published; the others must be discarded.
   public PendingVersionVector beginTransaction() {
@@ -46,11 +69,16 @@ public final class VersionVector {
   /// @throws InvariantViolationError if another pending vector was published since this one was
   ///     started
   public SortedMap<ActorId, ActorVersions> publish(PendingVersionVector durable) {
+    return publish(durable, records.withAll(durable.changed()));
+  }
+
+  private SortedMap<ActorId, ActorVersions> publish(
+      PendingVersionVector durable, ActorRecords next) {
     InvariantViolationError.check(
         durable.generation() == generation,
         "pending version vectors must be published in transaction order");
     generation++;
-    records = records.withAll(durable.changed());
+    records = next;
     return Collections.unmodifiableSortedMap(new TreeMap<>(durable.changed()));
   }
 }

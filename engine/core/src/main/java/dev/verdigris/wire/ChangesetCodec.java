@@ -5,6 +5,7 @@ import dev.verdigris.model.CausalContext;
 import dev.verdigris.model.Change;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
+import dev.verdigris.model.Dependencies;
 import dev.verdigris.model.MalformedMessageException;
 import dev.verdigris.model.Seq;
 import dev.verdigris.model.SeqRange;
@@ -24,6 +25,9 @@ public final class ChangesetCodec {
 
   static final int FULL = 1;
   static final int CLEARED = 2;
+
+  /// Marks the field that follows the context of a chunk with dependencies.
+  private static final int DEPENDENCIES = 1;
 
   private ChangesetCodec() {}
 
@@ -93,6 +97,10 @@ public final class ChangesetCodec {
     }
     RowCodec.write(out, names, full.changes(), first);
     ContextCodec.write(out, full.context());
+    if (full.context() != null && !full.dependencies().isEmpty()) {
+      out.u8(DEPENDENCIES);
+      DependenciesCodec.write(out, full.dependencies());
+    }
   }
 
   static Changeset.Full readFull(WireReader in, String[] names, ActorId actor)
@@ -111,6 +119,9 @@ public final class ChangesetCodec {
         throw new MalformedMessageException("sequence number for this chunk", change.seq().value());
       }
     }
+    CausalContext context = ContextCodec.read(in);
+    boolean hasDependencies =
+        context != null && in.remaining() > 0 && in.u8("changeset field") == DEPENDENCIES;
     return new Changeset.Full(
         actor,
         version,
@@ -118,7 +129,8 @@ public final class ChangesetCodec {
         SeqRange.of(first, last),
         new Seq(lastSeq),
         timestamp,
-        ContextCodec.read(in));
+        context,
+        hasDependencies ? DependenciesCodec.read(in) : Dependencies.NONE);
   }
 
   /// @return null if the changeset kind is unknown, in which case the section is skipped

@@ -88,6 +88,10 @@ public final class SyncCodec {
         out.u8(WireFormat.SYNC_CHANGES);
         writeChanges(out, changeset);
       }
+      case SyncMessage.DependsOn(var dependencies) -> {
+        out.u8(WireFormat.SYNC_DEPENDS_ON);
+        DependenciesCodec.write(out, dependencies);
+      }
       case SyncMessage.RequestDone() -> out.u8(WireFormat.SYNC_REQUEST_DONE);
       case SyncMessage.CatchingUp catchingUp -> SyncNoticeCodec.write(out, catchingUp);
       case SyncMessage.Removals removals -> SyncNoticeCodec.write(out, removals);
@@ -136,6 +140,8 @@ public final class SyncCodec {
             ? new Decoded.Unknown<>(kind)
             : known(new SyncMessage.Changes(changeset), in);
       }
+      case WireFormat.SYNC_DEPENDS_ON ->
+          known(new SyncMessage.DependsOn(DependenciesCodec.read(in)), in);
       case WireFormat.SYNC_REQUEST_DONE -> known(new SyncMessage.RequestDone(), in);
       case WireFormat.SYNC_CATCHING_UP -> known(SyncNoticeCodec.readCatchingUp(in), in);
       case WireFormat.SYNC_REMOVALS -> known(SyncNoticeCodec.readRemovals(in), in);

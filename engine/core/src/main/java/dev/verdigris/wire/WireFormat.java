@@ -113,6 +113,7 @@ public final class WireFormat {
   static final int SYNC_LIST_GROUPS = 46;
   static final int SYNC_RETENTION = 47;
   static final int SYNC_HORIZON = 48;
+  static final int SYNC_DEPENDS_ON = 49;
   static final int SYNC_CATCHING_UP = 40;
   static final int SYNC_REMOVALS = 41;
   static final int ACK_REQUEST = 50;

@@ -20,6 +20,7 @@ import dev.verdigris.protocol.Peer;
 import dev.verdigris.protocol.WaitGoal;
 import dev.verdigris.time.HybridClock;
 import dev.verdigris.time.Moment;
+import dev.verdigris.versionvector.ProvisionalVersions;
 import dev.verdigris.versionvector.VersionVectorView;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -143,7 +144,9 @@ class LargeClusterWaitTest {
               new HybridClock(() -> 1),
               new SplittableRandom(1));
       forks.onEpochs(List.of(new Epoch(WRITE.actor(), WRITE.epoch(), 1, 1)), Moment.START, _ -> {});
-      waits = new PositionWaits(this, versions, forks);
+      waits =
+          new PositionWaits(
+              this, versions, new ProvisionalVersions(self().actor(), versions), forks);
     }
 
     void store() {

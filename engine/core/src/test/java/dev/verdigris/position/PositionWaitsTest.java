@@ -23,6 +23,7 @@ import dev.verdigris.protocol.ProgressBody;
 import dev.verdigris.protocol.WaitGoal;
 import dev.verdigris.time.HybridClock;
 import dev.verdigris.time.Moment;
+import dev.verdigris.versionvector.ProvisionalVersions;
 import dev.verdigris.versionvector.VersionVectorView;
 import dev.verdigris.wire.Decoded;
 import dev.verdigris.wire.MessageCodec;
@@ -51,7 +52,9 @@ class PositionWaitsTest {
           members::size,
           new HybridClock(() -> 1),
           new SplittableRandom(1));
-  private final PositionWaits waits = new PositionWaits(new Cluster(), versions, forks);
+  private final ProvisionalVersions provisional = new ProvisionalVersions(SELF.actor(), versions);
+  private final PositionWaits waits =
+      new PositionWaits(new Cluster(), versions, provisional, forks);
   private final List<Effect> effects = new ArrayList<>();
 
   @Test

@@ -218,7 +218,7 @@ class HostilePeerTest {
           timers.add(key);
         }
         case Effect.StopTimer(var key) -> timers.remove(key);
-        case Effect.Apply(var batch, _, _) -> {
+        case Effect.Apply(var batch, _, _, _) -> {
           assertThat(applying).as("only one batch is applied at a time").isNull();
           applying = batch;
         }
@@ -226,7 +226,7 @@ class HostilePeerTest {
           sessions.add(id);
           SyncCodec.encode(first);
         }
-        case Effect.ServeChanges(var id, _) ->
+        case Effect.ServeChanges(var id, _, _) ->
             assertThat(serving.add(id)).as("only one response is sent at a time").isTrue();
         case Effect.SendSnapshot(var id) ->
             assertThat(serving.add(id)).as("only one response is sent at a time").isTrue();

@@ -163,7 +163,7 @@ final class TestCluster {
               });
         }
         case Effect.StopTimer(var key) -> timers.remove(key);
-        case Effect.Apply(var batch, _, _) ->
+        case Effect.Apply(var batch, _, _, _) ->
             schedule(
                 Duration.ofMillis(1),
                 unlessRestarted(
@@ -180,7 +180,7 @@ final class TestCluster {
             stream.send(this, message);
           }
         }
-        case Effect.ServeChanges(var id, var needs) -> serve(id, needs);
+        case Effect.ServeChanges(var id, var needs, _) -> serve(id, needs);
         case Effect.SendSnapshot _, Effect.ReceiveSnapshot _ ->
             throw new IllegalStateException("the test cluster does not support snapshots");
         case Effect.GrantSyncCredit(var id, var bytes) -> {

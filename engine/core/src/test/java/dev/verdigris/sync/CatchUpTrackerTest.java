@@ -19,6 +19,7 @@ import dev.verdigris.protocol.PersistedMember;
 import dev.verdigris.protocol.SyncMessage.CatchingUp;
 import dev.verdigris.protocol.SyncState;
 import dev.verdigris.time.Moment;
+import dev.verdigris.versionvector.ProvisionalVersions;
 import dev.verdigris.versionvector.VersionVectorView;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,13 +36,14 @@ class CatchUpTrackerTest {
   private static final SyncState EMPTY = new SyncState(new TreeMap<>());
 
   private final VersionVectorView view = new VersionVectorView(new TreeMap<>());
+  private final ProvisionalVersions provisional = new ProvisionalVersions(new ActorId(0, 0), view);
   private final List<Effect> effects = new ArrayList<>();
   private CatchUpTracker tracker = tracker();
   private Moment now = Moment.START;
 
   private CatchUpTracker tracker(PersistedMember... former) {
     return new CatchUpTracker(
-        new ActorId(0, 0), new CachedSyncState(view), TIMEOUT, List.of(former));
+        new ActorId(0, 0), new CachedSyncState(view), provisional, TIMEOUT, List.of(former));
   }
 
   private static Peer peer(int number) {

@@ -28,6 +28,7 @@ import dev.verdigris.protocol.TimerKey;
 import dev.verdigris.protocol.TombstoneGcState;
 import dev.verdigris.time.HybridClock;
 import dev.verdigris.time.Moment;
+import dev.verdigris.versionvector.ProvisionalVersions;
 import dev.verdigris.versionvector.VersionVectorView;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -53,15 +54,18 @@ class SyncClientTest {
   private final VersionVectorView view = new VersionVectorView(new TreeMap<>());
   private final HybridClock clock = new HybridClock(() -> 1);
   private final LagTracker lag = new LagTracker(SELF, view, clock);
+  private final ProvisionalVersions provisional = new ProvisionalVersions(SELF, view);
   private final SyncClient client =
       new SyncClient(
           SyncConfig.DEFAULT,
           IDENTITY,
           new CachedSyncState(view),
+          provisional,
           lag,
           new SharedState(
               IDENTITY, TombstoneGcState.NEW, Duration.ZERO, _ -> RangeSet.EMPTY, clock),
-          new CatchUpTracker(IDENTITY.actor(), new CachedSyncState(view), Duration.ZERO, List.of()),
+          new CatchUpTracker(
+              IDENTITY.actor(), new CachedSyncState(view), provisional, Duration.ZERO, List.of()),
           peers -> peers,
           clock,
           new SplittableRandom(1));

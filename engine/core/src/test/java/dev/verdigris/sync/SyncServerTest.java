@@ -24,6 +24,7 @@ import dev.verdigris.protocol.TimerKey;
 import dev.verdigris.protocol.TombstoneGcState;
 import dev.verdigris.time.HybridClock;
 import dev.verdigris.time.Moment;
+import dev.verdigris.versionvector.ProvisionalVersions;
 import dev.verdigris.versionvector.VersionVectorView;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -47,9 +48,17 @@ class SyncServerTest {
                       SELF,
                       new ActorVersions(
                           new DbVersion(10), RangeSet.EMPTY, Collections.emptyNavigableMap())))));
+  private final ProvisionalVersions provisional =
+      new ProvisionalVersions(new ActorId(0, 99), new VersionVectorView(new TreeMap<>()));
   private final SyncServer server =
       new SyncServer(
-          SyncConfig.DEFAULT, SELF, ClusterId.DEFAULT, localState, gate, new HybridClock(() -> 1));
+          SyncConfig.DEFAULT,
+          SELF,
+          ClusterId.DEFAULT,
+          localState,
+          provisional,
+          gate,
+          new HybridClock(() -> 1));
   private final List<Effect> effects = new ArrayList<>();
 
   private static SyncId id(long number) {
@@ -133,6 +142,7 @@ class SyncServerTest {
             SELF,
             ClusterId.DEFAULT,
             new CachedSyncState(new VersionVectorView(versionsByActor)),
+            provisional,
             gate,
             new HybridClock(() -> 1));
     large.onAccepted(
@@ -254,11 +264,14 @@ class SyncServerTest {
     accept(1);
     request(1, versionRangeNeed(1, 3));
     assertThat(effects)
-        .containsExactly(new Effect.ServeChanges(id(1), List.of(versionRangeNeed(1, 3))));
+        .containsExactly(
+            new Effect.ServeChanges(id(1), List.of(versionRangeNeed(1, 3)), localState.records()));
     request(1, versionRangeNeed(4, 5));
     assertThat(effects).isEmpty();
     server.onServed(id(1), NOW, effects::add);
-    assertThat(effects).contains(new Effect.ServeChanges(id(1), List.of(versionRangeNeed(4, 5))));
+    assertThat(effects)
+        .contains(
+            new Effect.ServeChanges(id(1), List.of(versionRangeNeed(4, 5)), localState.records()));
   }
 
   @Test
@@ -267,7 +280,8 @@ class SyncServerTest {
     var all = new Need.Whole(SELF, VersionRange.of(1, 10));
     var seqs = new Need.Part(SELF, new DbVersion(3), RangeSet.of(0, 4));
     request(1, all, seqs, all, new Need.Whole(SELF, VersionRange.of(2, 400)), all);
-    assertThat(effects).containsExactly(new Effect.ServeChanges(id(1), List.of(all)));
+    assertThat(effects)
+        .containsExactly(new Effect.ServeChanges(id(1), List.of(all), localState.records()));
   }
 
   @Test
@@ -275,7 +289,8 @@ class SyncServerTest {
     accept(1);
     request(1, versionRangeNeed(8, 1_000), new Need.Whole(PEER, VersionRange.of(1, 5)));
     assertThat(effects)
-        .containsExactly(new Effect.ServeChanges(id(1), List.of(versionRangeNeed(8, 10))));
+        .containsExactly(
+            new Effect.ServeChanges(id(1), List.of(versionRangeNeed(8, 10)), localState.records()));
     server.onServed(id(1), NOW, effects::add);
     request(1, versionRangeNeed(11, 1_000));
     assertThat(sentMessages()).containsExactly(new SyncMessage.RequestDone());

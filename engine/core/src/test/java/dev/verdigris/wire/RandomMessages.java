@@ -8,6 +8,7 @@ import dev.verdigris.model.Change;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.ClusterId;
 import dev.verdigris.model.DbVersion;
+import dev.verdigris.model.Dependencies;
 import dev.verdigris.model.NodeAddress;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.PartialVersion;
@@ -34,6 +35,7 @@ import dev.verdigris.protocol.SyncState;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -141,7 +143,12 @@ final class RandomMessages {
   }
 
   SyncMessage syncMessage() {
-    return switch (random.nextInt(18)) {
+    return switch (random.nextInt(19)) {
+      case 18 ->
+          new SyncMessage.DependsOn(
+              random.nextBoolean()
+                  ? Dependencies.UNKNOWN
+                  : Dependencies.of(Map.of(actor(), RangeSet.of(1, counter(1)))));
       case 17 ->
           new SyncMessage.Horizon(
               GcHorizon.EMPTY.with(actor(), counter(1)).with(actor(), counter(1)));

@@ -6,6 +6,7 @@ import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
+import dev.verdigris.model.Dependencies;
 import dev.verdigris.model.VersionRange;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.EpochState;
@@ -28,6 +29,12 @@ public interface Replication {
 
   /// Returns the in-memory version vector as of the last commit.
   SortedMap<ActorId, ActorVersions> versionVector();
+
+  /// Like [#versionVector], but includes every version that a finished [#read] may have seen.
+  SortedMap<ActorId, ActorVersions> readableVersions();
+
+  /// Returns the provisional versions that were last [stored][Effect.Apply#provisional].
+  Dependencies loadProvisionalVersions();
 
   /// Reads the version vector from the database, rather than from memory as [#versionVector] does.
   SortedMap<ActorId, ActorVersions> storedVersionVector();
@@ -67,7 +74,14 @@ public interface Replication {
   /// transaction or connection is held, so it may block on the network.
   void read(List<Need> needs, ChunkSink sink);
 
-  /// Reads the current contents of a local version for broadcasting, in the same way as [#read].
+  /// Like [#readVersion], but each chunk has its [dependencies][Changeset.Full#dependencies], and there is
+  /// a chunk even if all changes are overwritten.
+  ///
+  /// @param earlier versions that were stored before the commit; it need not have all of them
+  void readForBroadcast(
+      DbVersion version, SortedMap<ActorId, ActorVersions> earlier, ChunkSink sink);
+
+  /// Reads the current contents of a local version, in the same way as [#read].
   default void readVersion(DbVersion version, ChunkSink sink) {
     read(List.of(new Need.Whole(actor(), VersionRange.single(version))), sink);
   }

@@ -1,6 +1,8 @@
 package dev.verdigris.node.loop;
 
 import dev.verdigris.crr.types.ChunkSink;
+import dev.verdigris.model.ActorId;
+import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.node.transport.LargeRowLimits;
@@ -9,7 +11,9 @@ import dev.verdigris.protocol.Input;
 import dev.verdigris.store.Commit;
 import dev.verdigris.store.Replication;
 import java.lang.System.Logger.Level;
+import java.util.Collections;
 import java.util.Objects;
+import java.util.SortedMap;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
@@ -33,8 +37,14 @@ public final class LocalChangePublisher {
   private final Thread thread;
   private volatile boolean hasHadPeer;
 
+  /// The earlier versions of the last commit that found no job waiting. Later jobs share them, which
+  /// saves memory. Only [#committed] uses this field, and its calls do not overlap.
+  private SortedMap<ActorId, ActorVersions> earlier = Collections.emptySortedMap();
+
+  /// @param earlier versions that were stored before the commit
   /// @param lastChunkOnly whether to publish only the last chunk of the version
-  private record Job(DbVersion version, boolean lastChunkOnly) {}
+  private record Job(
+      DbVersion version, SortedMap<ActorId, ActorVersions> earlier, boolean lastChunkOnly) {}
 
   /// @param store must be set before the first commit
   public LocalChangePublisher(AtomicReference<? extends @Nullable Replication> store, Inbox inbox) {
@@ -71,13 +81,14 @@ public final class LocalChangePublisher {
       Thread.currentThread().interrupt(); // The store is closing, so no broadcast is needed.
     }
     if (changes == null && hasHadPeer) {
-      enqueue(new Job(commit.version(), false));
+      earlier = jobs.isEmpty() ? commit.earlierVersions() : earlier;
+      enqueue(new Job(commit.version(), earlier, false));
     }
   }
 
   /// Passes the last chunk of a version to the event loop again.
   public void republishLastChunk(DbVersion version) {
-    enqueue(new Job(version, true));
+    enqueue(new Job(version, Collections.emptySortedMap(), true));
   }
 
   private void enqueue(Job job) {
@@ -118,8 +129,9 @@ public final class LocalChangePublisher {
 
   private void produce(Job job) {
     Objects.requireNonNull(store.get())
-        .readVersion(
+        .readForBroadcast(
             job.version(),
+            job.earlier(),
             new ChunkSink() {
               @Override
               public boolean wants(Changeset changeset) {
@@ -129,6 +141,7 @@ public final class LocalChangePublisher {
               @Override
               public void accept(Changeset changeset) {
                 if (changeset instanceof Changeset.Full chunk
+                    && chunk.isFitForBroadcast()
                     && (!job.lastChunkOnly() || chunk.seqs().last().equals(chunk.lastSeq()))) {
                   try {
                     inbox.putLocalChunk(chunk);

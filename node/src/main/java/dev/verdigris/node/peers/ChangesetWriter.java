@@ -7,6 +7,7 @@ import dev.verdigris.node.transport.FrameCompressor;
 import dev.verdigris.node.transport.LargeRowLimits;
 import dev.verdigris.protocol.SyncMessage;
 import dev.verdigris.store.Replication;
+import dev.verdigris.sync.DependencyAnnouncer;
 import dev.verdigris.wire.SyncCodec;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -21,6 +22,7 @@ final class ChangesetWriter implements ChunkSink {
   private final BiStream stream;
   private final @Nullable FrameCompressor compressor;
   private final ChunkSize chunkSize;
+  private final DependencyAnnouncer dependencies;
   private final SyncThrottle throttle =
       new SyncThrottle(Runtime.getRuntime().availableProcessors());
   private long workingSince = System.nanoTime();
@@ -31,13 +33,15 @@ final class ChangesetWriter implements ChunkSink {
       LargeRowLimits.Transfer transfer,
       BiStream stream,
       @Nullable FrameCompressor compressor,
-      ChunkSize chunkSize) {
+      ChunkSize chunkSize,
+      DependencyAnnouncer dependencies) {
     this.store = store;
     this.guard = guard;
     this.transfer = transfer;
     this.stream = stream;
     this.compressor = compressor;
     this.chunkSize = chunkSize;
+    this.dependencies = dependencies;
   }
 
   @Override
@@ -54,12 +58,23 @@ final class ChangesetWriter implements ChunkSink {
   }
 
   @Override
-  public void accept(Changeset changeset) {
-    if (guard.withholds(changeset)) {
-      return;
+  public void beginPage() {
+    SyncMessage announcement = dependencies.announce(store.readableVersions());
+    if (announcement != null) {
+      send(announcement);
     }
+  }
+
+  @Override
+  public void accept(Changeset changeset) {
+    if (!guard.withholds(changeset)) {
+      send(new SyncMessage.Changes(changeset));
+    }
+  }
+
+  private void send(SyncMessage message) {
     try {
-      byte[] frame = SyncCodec.encode(new SyncMessage.Changes(changeset));
+      byte[] frame = SyncCodec.encode(message);
       byte[] sent = compressor == null ? frame : compressor.compress(frame);
       long now = System.nanoTime();
       long pause = throttle.pauseAfter(now - workingSince, store.clientWrites(), now);
@@ -69,7 +84,8 @@ final class ChangesetWriter implements ChunkSink {
       long sentSince = System.nanoTime();
       stream.write(sent, SyncSessions.WRITE_TIMEOUT);
       workingSince = System.nanoTime();
-      if (changeset instanceof Changeset.Full full && !full.coversWholeTransaction()) {
+      if (message instanceof SyncMessage.Changes(Changeset.Full full)
+          && !full.coversWholeTransaction()) {
         chunkSize.recordWriteTime(workingSince - sentSince);
       }
     } catch (IOException failure) {

@@ -12,11 +12,11 @@ import dev.verdigris.node.transport.FrameCompressor;
 import dev.verdigris.node.transport.LargeRowLimits;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Input;
-import dev.verdigris.protocol.Need;
 import dev.verdigris.protocol.SyncEnd;
 import dev.verdigris.protocol.SyncId;
 import dev.verdigris.protocol.SyncMessage;
 import dev.verdigris.store.Replication;
+import dev.verdigris.sync.DependencyAnnouncer;
 import dev.verdigris.wire.Decoded;
 import dev.verdigris.wire.SyncCodec;
 import dev.verdigris.wire.VerifyCodec;
@@ -25,7 +25,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
@@ -141,8 +140,8 @@ public final class SyncSessions implements AutoCloseable {
     enqueue(id, new Job.Send(message));
   }
 
-  public void serve(SyncId id, List<Need> needs) {
-    enqueue(id, new Job.Serve(needs));
+  public void serve(Effect.ServeChanges request) {
+    enqueue(request.session(), new Job.Serve(request));
   }
 
   public void sendSnapshot(SyncId id) {
@@ -206,7 +205,7 @@ public final class SyncSessions implements AutoCloseable {
   private sealed interface Job {
     record Send(SyncMessage message) implements Job {}
 
-    record Serve(List<Need> needs) implements Job {}
+    record Serve(Effect.ServeChanges request) implements Job {}
 
     record SendSnapshot() implements Job {}
 
@@ -237,6 +236,9 @@ public final class SyncSessions implements AutoCloseable {
     /// Whether the peer has sent its state, after which only changesets are large. Confined to the
     /// reader.
     private boolean hasPeerState;
+
+    /// Null until the first request is served. Confined to the writer.
+    private @Nullable DependencyAnnouncer dependencies;
 
     private volatile boolean aborted;
     private volatile @Nullable BiStream stream;
@@ -366,7 +368,7 @@ public final class SyncSessions implements AutoCloseable {
         while (true) {
           switch (jobs.take()) {
             case Job.Send(var message) -> open.write(SyncCodec.encode(message), WRITE_TIMEOUT);
-            case Job.Serve(var needs) -> serve(open, needs);
+            case Job.Serve(var request) -> serve(open, request);
             case Job.SendSnapshot _ -> {
               if (guard.allowsSnapshots()) {
                 snapshotSender.sendSnapshot(open);
@@ -397,10 +399,16 @@ public final class SyncSessions implements AutoCloseable {
       }
     }
 
-    private void serve(BiStream open, List<Need> needs) throws IOException, InterruptedException {
+    private void serve(BiStream open, Effect.ServeChanges request)
+        throws IOException, InterruptedException {
+      if (dependencies == null) {
+        dependencies = new DependencyAnnouncer(request.baseline());
+      }
       try (FrameCompressor compressor = open.acceptsCompression() ? new FrameCompressor() : null;
           LargeRowLimits.Transfer transfer = largeRows.startSending()) {
-        store.read(needs, new ChangesetWriter(store, guard, transfer, open, compressor, chunkSize));
+        store.read(
+            request.needs(),
+            new ChangesetWriter(store, guard, transfer, open, compressor, chunkSize, dependencies));
       }
       open.write(SyncCodec.encode(new SyncMessage.RequestDone()), WRITE_TIMEOUT);
       submit(new Input.SyncServed(id));

@@ -342,15 +342,18 @@ final class ActorRuntime implements NodeContext, ReplicaVerifier.Host {
             new ClusterId(store.clusterId(), settings.gossip().memberId()));
     var random =
         RandomGeneratorFactory.of("L64X128MixRandom").create(new SecureRandom().nextLong());
-    return new NodeStateMachine(
-        protocolConfig(settings),
-        self,
-        store.versionVector(),
-        store.loadMembers(),
-        store.loadGcState(),
-        store.loadEpochs(),
-        clock,
-        random);
+    var machine =
+        new NodeStateMachine(
+            protocolConfig(settings),
+            self,
+            store.versionVector(),
+            store.loadMembers(),
+            store.loadGcState(),
+            store.loadEpochs(),
+            clock,
+            random);
+    machine.loadProvisionalVersions(store.loadProvisionalVersions());
+    return machine;
   }
 
   private static ProtocolConfig protocolConfig(NodeSettings settings) {

@@ -89,7 +89,7 @@ final class Driver implements Consumer<Effect>, AutoCloseable {
           Thread.ofVirtual().name("reissue").start(new ReissueTask(reissue, store, inbox));
       case Effect.OpenSync(var id, var to, var first) -> sessions.open(id, to, first);
       case Effect.SendSync(var id, var message) -> sessions.send(id, message);
-      case Effect.ServeChanges(var id, var needs) -> sessions.serve(id, needs);
+      case Effect.ServeChanges request -> sessions.serve(request);
       case Effect.SendSnapshot(var id) -> sessions.sendSnapshot(id);
       case Effect.ReceiveSnapshot(var id, var bytes) -> sessions.requestSnapshot(id, bytes);
       case Effect.GrantSyncCredit(var id, var bytes) -> sessions.grant(id, bytes);

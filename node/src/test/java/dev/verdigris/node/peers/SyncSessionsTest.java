@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.verdigris.model.ActorId;
+import dev.verdigris.model.ActorRecords;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Change;
 import dev.verdigris.model.Changeset;
@@ -182,7 +183,10 @@ class SyncSessionsTest {
     try (BiStream client = connect()) {
       var id = ((Input.SyncAccepted) next()).session();
       sessions.serve(
-          id, List.of(new Need.Whole(store.actor(), VersionRange.single(new DbVersion(1)))));
+          new Effect.ServeChanges(
+              id,
+              List.of(new Need.Whole(store.actor(), VersionRange.single(new DbVersion(1)))),
+              ActorRecords.of(store.versionVector())));
       int first = 0;
       int largest = 0;
       byte[] frame = client.read(TIMEOUT);

@@ -57,7 +57,7 @@ final class DeletionCheck {
       sent.put(id, part);
     } else if (effect instanceof Effect.EmitEvent(Event.SyncEnded ended)) {
       sent.remove(ended.session());
-    } else if (effect instanceof Effect.ServeChanges(var id, var needs)) {
+    } else if (effect instanceof Effect.ServeChanges(var id, var needs, _)) {
       needs.forEach(need -> checkServed(need, sent.getOrDefault(id, GcHorizon.EMPTY)));
     }
   }

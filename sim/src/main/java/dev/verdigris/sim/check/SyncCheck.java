@@ -52,7 +52,7 @@ final class SyncCheck {
       checkAdvertised(state);
     } else if (effect instanceof Effect.SendSync(var id, SyncMessage.Request(var needs))) {
       needs.forEach(need -> checkRequested(id, need));
-    } else if (effect instanceof Effect.ServeChanges(_, var needs)) {
+    } else if (effect instanceof Effect.ServeChanges(_, var needs, _)) {
       checkServed(needs);
     }
   }

@@ -91,6 +91,7 @@ public final class Traffic {
               SyncMessage.Removals _,
               SyncMessage.Retention _,
               SyncMessage.Horizon _,
+              SyncMessage.DependsOn _,
               SyncMessage.Equal _,
               SyncMessage.Rejected _,
               SyncMessage.RequestDone _,

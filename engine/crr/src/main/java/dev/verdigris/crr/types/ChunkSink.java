@@ -23,6 +23,9 @@ public interface ChunkSink {
     return true;
   }
 
+  /// Called when a page has been read, before its changesets are passed to [#accept].
+  default void beginPage() {}
+
   /// Returns a sink with the same chunk size that collects the wanted changesets in `page`.
   default ChunkSink into(Collection<? super Changeset> page) {
     int bytes = chunkBytes();

@@ -20,6 +20,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Reads versions back as changesets, on any connection, including a read-only one.
@@ -29,8 +31,8 @@ import org.jspecify.annotations.Nullable;
 /// chunks are returned.
 ///
 /// Results come in pages, each read in its own transaction. Changes that are overwritten between
-/// two pages are omitted. This is harmless, because this node also has the version that overwrote
-/// them.
+/// two pages are omitted too. The receiver of a changeset therefore also needs its
+/// [dependencies][dev.verdigris.model.Dependencies].
 public final class ChangesReader {
   /// A page ends with the chunk that reaches this size. One row can exceed it by several megabytes.
   static final int PAGE_BYTES = 256 * 1024;
@@ -74,22 +76,58 @@ public final class ChangesReader {
   ///
   /// @return the start of the next page, or null if there is none
   public @Nullable Cursor read(Need need, Cursor from, ChunkSink sink) {
+    return inTransaction(() -> readPage(need, from, sink));
+  }
+
+  /// Reads one page of a local version in its own transaction. Each chunk lists the versions that have
+  /// written to its rows since. A version whose changes are all overwritten is an empty chunk, so that
+  /// it leaves no gap.
+  ///
+  /// @param earlier versions that were stored before the commit; it need not have all of them
+  /// @return the start of the next page, or null if there is none
+  public @Nullable Cursor readForBroadcast(
+      DbVersion version, SortedMap<ActorId, ActorVersions> earlier, Cursor from, ChunkSink sink) {
+    return inTransaction(
+        () -> {
+          try (VersionLog.LogCursor logged = log.open(Sites.OWN, version.value(), from.seq())) {
+            if (logged == null) {
+              return null;
+            }
+            VersionLog.Header header = logged.header();
+            var later = new LaterWrites(sites, version.value(), from.seq(), earlier);
+            var builder =
+                new ChunkBuilder(
+                    sites.actor(Sites.OWN), version, header, new Seq(from.seq()), sink, later);
+            if (!collect(Sites.OWN, version.value(), logged, builder, header.last(), 0)) {
+              return new Cursor(version.value(), builder.next().value());
+            }
+            builder.finish(header.last());
+            return null;
+          }
+        });
+  }
+
+  private @Nullable Cursor inTransaction(Supplier<@Nullable Cursor> read) {
     sql.control("BEGIN");
     try {
       if (tables.refresh()) {
         rowsByTable.clear();
       }
-      Long site = sites.find(need.actor());
-      if (site == null) {
-        return null;
-      }
-      return switch (need) {
-        case Need.Whole(_, var versions) -> readVersions(site, need.actor(), versions, from, sink);
-        case Need.Part part -> readPartial(site, versionVectorTables.load(site), part, from, sink);
-      };
+      return read.get();
     } finally {
       sql.control("COMMIT");
     }
+  }
+
+  private @Nullable Cursor readPage(Need need, Cursor from, ChunkSink sink) {
+    Long site = sites.find(need.actor());
+    if (site == null) {
+      return null;
+    }
+    return switch (need) {
+      case Need.Whole(_, var versions) -> readVersions(site, need.actor(), versions, from, sink);
+      case Need.Part part -> readPartial(site, versionVectorTables.load(site), part, from, sink);
+    };
   }
 
   private @Nullable Cursor readVersions(
@@ -137,7 +175,7 @@ public final class ChangesReader {
         } else {
           VersionLog.Header header = logged.header();
           var builder =
-              new ChunkBuilder(actor, new DbVersion(version), header, new Seq(fromSeq), sink);
+              new ChunkBuilder(actor, new DbVersion(version), header, new Seq(fromSeq), sink, null);
           boolean complete = collect(site, version, logged, builder, header.last(), bytes);
           if (fromSeq == 0 && builder.isEmpty()) {
             actorVersions = actorVersions == null ? versionVectorTables.load(site) : actorVersions;
@@ -194,13 +232,14 @@ public final class ChangesReader {
       int bytes) {
     boolean[] complete = {true};
     var row = new ArrayList<VersionLog.Entry>(); // consecutive entries of one row
+    LaterWrites later = builder.laterWrites();
     logged.visit(
         entry -> {
           if (entry.seq().isAfter(last)) {
             return false;
           }
           if (!row.isEmpty() && !row.getFirst().isOfSameRow(entry)) {
-            builder.add(changes(site, version, row));
+            builder.add(changes(site, version, row, later));
             boolean atSeqBoundary = entry.seq().isAfter(row.getLast().seq());
             row.clear();
             if (atSeqBoundary && bytes + builder.totalBytes() >= PAGE_BYTES) {
@@ -208,11 +247,14 @@ public final class ChangesReader {
               return false;
             }
           }
+          if (later != null) {
+            later.addLogged(entry.seq());
+          }
           row.add(entry);
           return true;
         });
     if (!row.isEmpty()) {
-      builder.add(changes(site, version, row));
+      builder.add(changes(site, version, row, later));
     }
     if (!complete[0]) {
       builder.flush();
@@ -246,7 +288,7 @@ public final class ChangesReader {
       }
       var last = new Seq(range.last());
       var first = new Seq(Math.max(range.first(), from.seq()));
-      var builder = new ChunkBuilder(need.actor(), version, header, first, sink);
+      var builder = new ChunkBuilder(need.actor(), version, header, first, sink, null);
       try (VersionLog.LogCursor logged = log.open(site, version.value(), first.value())) {
         if (logged != null && !collect(site, version.value(), logged, builder, last, bytes)) {
           return new Cursor(version.value(), builder.next().value());
@@ -266,12 +308,13 @@ public final class ChangesReader {
   }
 
   /// Returns a row's remaining changes, with the sequence numbers that it has in the log.
-  private List<Change> changes(long site, long version, List<VersionLog.Entry> entries) {
+  private List<Change> changes(
+      long site, long version, List<VersionLog.Entry> entries, @Nullable LaterWrites later) {
     VersionLog.Entry first = entries.getFirst();
     List<Change> remaining =
         rowsByTable
             .computeIfAbsent(first.table(), id -> new StoredRows(sql, tables.byId(id)))
-            .changes(site, version, new PackedKey(first.key()), first.seq());
+            .changes(site, version, new PackedKey(first.key()), first.seq(), later);
     return entries.size() == 1 || remaining.isEmpty() ? remaining : spread(remaining, entries);
   }
 

@@ -5,11 +5,13 @@ import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Change;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
+import dev.verdigris.model.Dependencies;
 import dev.verdigris.model.Seq;
 import dev.verdigris.model.SeqRange;
 import dev.verdigris.wire.ChangesetCodec;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Groups the rows of one version into chunks that cover consecutive sequence numbers.
 final class ChunkBuilder {
@@ -18,18 +20,26 @@ final class ChunkBuilder {
   private final VersionLog.Header header;
   private final ChunkSink sink;
   private final int chunkBytes;
+  private final @Nullable LaterWrites later;
   private final List<Change> changes = new ArrayList<>();
   private Seq first;
   private int bytes;
   private int emittedBytes;
 
+  /// @param later supplies the dependencies of the chunks; null if they have none
   ChunkBuilder(
-      ActorId actor, DbVersion version, VersionLog.Header header, Seq first, ChunkSink sink) {
+      ActorId actor,
+      DbVersion version,
+      VersionLog.Header header,
+      Seq first,
+      ChunkSink sink,
+      @Nullable LaterWrites later) {
     this.actor = actor;
     this.version = version;
     this.header = header;
     this.first = first;
     this.sink = sink;
+    this.later = later;
     chunkBytes = sink.chunkBytes();
   }
 
@@ -45,6 +55,10 @@ final class ChunkBuilder {
       bytes += ChangesetCodec.sizeOf(change);
     }
     changes.addAll(row);
+  }
+
+  @Nullable LaterWrites laterWrites() {
+    return later;
   }
 
   /// Returns the encoded size of everything added so far.
@@ -84,7 +98,8 @@ final class ChunkBuilder {
             new SeqRange(first, last),
             header.last(),
             header.timestamp(),
-            header.context()));
+            header.context(),
+            later == null ? Dependencies.NONE : later.dependenciesUpTo(last)));
     emittedBytes += bytes;
     changes.clear();
     bytes = 0;

@@ -14,6 +14,7 @@ import dev.verdigris.model.SqlValue;
 import dev.verdigris.sqlite.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Reads the rows and clocks of one table in order to reconstruct versions.
 final class StoredRows {
@@ -41,12 +42,21 @@ final class StoredRows {
   ///
   /// @param site the ordinal of the version's actor
   List<Change> changes(long site, long version, PackedKey key, Seq seq) {
+    return changes(site, version, key, seq, null);
+  }
+
+  /// Like [#changes(long, long, PackedKey, Seq)], and adds the row's writers to `later`.
+  List<Change> changes(
+      long site, long version, PackedKey key, Seq seq, @Nullable LaterWrites later) {
     Statement row = KeyBinder.bind(sql.get(select), key);
     try {
       if (!row.step()) {
         return List.of();
       }
       clock.read(table, row, 0);
+      if (later != null) {
+        later.addWritersOf(clock);
+      }
       var changes = new ArrayList<Change>();
       long length = clock.causalLength();
       if (clock.hasSentinel() && clock.site() == site && clock.version() == version) {

@@ -9,9 +9,12 @@ import dev.verdigris.crr.tables.Sites;
 import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.crr.versions.EpochTable;
 import dev.verdigris.crr.versions.NewIdentity;
+import dev.verdigris.crr.versions.ProvisionalVersionsTable;
 import dev.verdigris.crr.versions.VersionVectorTables;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
+import dev.verdigris.model.RangeSet;
+import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.EpochState;
 import dev.verdigris.protocol.PersistedMember;
 import dev.verdigris.sqlite.Connection;
@@ -128,8 +131,13 @@ public final class PeerSnapshot {
             connection -> {
               try (var sql = new EngineSql(connection)) {
                 replica.apply(
-                    List.of(),
-                    new EpochState(new EpochTable(sql, new Sites(sql)).load(), null).stored());
+                    new Effect.Apply(
+                        List.of(),
+                        new EpochState(new EpochTable(sql, new Sites(sql)).load(), null).stored(),
+                        RangeSet.EMPTY,
+                        replica
+                            .loadProvisionalVersions()
+                            .plus(ProvisionalVersionsTable.load(sql))));
                 SortedMap<ActorId, ActorVersions> versionVector =
                     new VersionVectorTables(sql, new Sites(sql)).load();
                 versionVector.forEach(

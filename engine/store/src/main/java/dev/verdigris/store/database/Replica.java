@@ -8,11 +8,13 @@ import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.crr.types.ChunkSink;
 import dev.verdigris.crr.verify.ContentReader;
 import dev.verdigris.crr.versions.ChangesReader;
+import dev.verdigris.crr.versions.ProvisionalVersionsTable;
 import dev.verdigris.deletion.LocalRows;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
+import dev.verdigris.model.Dependencies;
 import dev.verdigris.model.Epoch;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.RangeSet;
@@ -138,7 +140,7 @@ public final class Replica implements AutoCloseable {
 
   /// Like [#apply(List)], for a batch that the state machine has assembled.
   public RemoteResult apply(Effect.Apply effect) {
-    return core.merger().apply(effect.batch(), effect.epochs(), effect.pushed());
+    return core.merger().apply(effect);
   }
 
   /// Returns the stored epochs, and the one in which this replica writes.
@@ -181,7 +183,23 @@ public final class Replica implements AutoCloseable {
     changes.readAll(need, sink);
   }
 
-  /// Reads the current contents of a local version, for broadcasting.
+  /// See [dev.verdigris.store.Replication#readForBroadcast].
+  public void readForBroadcast(
+      DbVersion version, SortedMap<ActorId, ActorVersions> earlier, ChunkSink sink) {
+    ChangesReader.Cursor at = ChangesReader.Cursor.START;
+    while (at != null) {
+      var page = new ArrayList<Changeset>();
+      at = changes.readForBroadcast(version, earlier, at, sink.into(page));
+      page.forEach(sink::accept);
+    }
+  }
+
+  /// Returns the provisional versions that were last [stored][Effect.Apply#provisional].
+  public Dependencies loadProvisionalVersions() {
+    return ProvisionalVersionsTable.load(sql());
+  }
+
+  /// Reads the current contents of a local version.
   public void readVersion(DbVersion version, ChunkSink sink) {
     read(new Need.Whole(actor(), VersionRange.single(version)), sink);
   }

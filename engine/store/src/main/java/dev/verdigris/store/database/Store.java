@@ -11,9 +11,12 @@ import dev.verdigris.crr.types.ListedConflict;
 import dev.verdigris.crr.types.LocalNames;
 import dev.verdigris.crr.verify.ContentReader;
 import dev.verdigris.crr.verify.DivergenceTable;
+import dev.verdigris.crr.versions.ProvisionalVersionsTable;
 import dev.verdigris.deletion.LocalRows;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
+import dev.verdigris.model.DbVersion;
+import dev.verdigris.model.Dependencies;
 import dev.verdigris.model.Position;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.EpochState;
@@ -299,6 +302,16 @@ public final class Store
   }
 
   @Override
+  public SortedMap<ActorId, ActorVersions> readableVersions() {
+    return versionVector.readable();
+  }
+
+  @Override
+  public Dependencies loadProvisionalVersions() {
+    return reads.readInternal(reader -> ProvisionalVersionsTable.load(reader.sql()));
+  }
+
+  @Override
   public SortedMap<ActorId, ActorVersions> storedVersionVector() {
     return writer.callLocal(Deadline.NONE, replica -> replica.engine().storedActorVersions());
   }
@@ -336,6 +349,12 @@ public final class Store
   @Override
   public void read(List<Need> needs, ChunkSink sink) {
     reads.readChanges(needs, sink);
+  }
+
+  @Override
+  public void readForBroadcast(
+      DbVersion version, SortedMap<ActorId, ActorVersions> earlier, ChunkSink sink) {
+    reads.readForBroadcast(version, earlier, sink);
   }
 
   @Override

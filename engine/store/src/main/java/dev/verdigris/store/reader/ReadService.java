@@ -4,7 +4,10 @@ import dev.verdigris.crr.types.ChunkSink;
 import dev.verdigris.crr.verify.ContentReader;
 import dev.verdigris.crr.versions.ChangesReader;
 import dev.verdigris.memory.MemoryPlan;
+import dev.verdigris.model.ActorId;
+import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
+import dev.verdigris.model.DbVersion;
 import dev.verdigris.protocol.Need;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.SqliteException;
@@ -22,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -151,13 +155,30 @@ public final class ReadService implements AutoCloseable {
   /// See [dev.verdigris.store.Replication#read].
   public void readChanges(List<Need> needs, ChunkSink sink) {
     for (Need need : needs) {
-      ChangesReader.Cursor cursor = ChangesReader.Cursor.START;
-      while (cursor != null) {
-        ChangesReader.Cursor from = cursor;
-        var batch = new ArrayList<Changeset>();
-        cursor = readInternal(reader -> reader.changes().read(need, from, sink.into(batch)));
-        batch.forEach(sink::accept);
-      }
+      readPages((changes, from, page) -> changes.read(need, from, page), sink);
+    }
+  }
+
+  /// See [dev.verdigris.store.Replication#readForBroadcast].
+  public void readForBroadcast(
+      DbVersion version, SortedMap<ActorId, ActorVersions> earlier, ChunkSink sink) {
+    readPages(
+        (changes, from, page) -> changes.readForBroadcast(version, earlier, from, page), sink);
+  }
+
+  private interface PageReader {
+    ChangesReader.@Nullable Cursor read(
+        ChangesReader changes, ChangesReader.Cursor from, ChunkSink page);
+  }
+
+  private void readPages(PageReader pages, ChunkSink sink) {
+    ChangesReader.Cursor cursor = ChangesReader.Cursor.START;
+    while (cursor != null) {
+      ChangesReader.Cursor from = cursor;
+      var batch = new ArrayList<Changeset>();
+      cursor = readInternal(reader -> pages.read(reader.changes(), from, sink.into(batch)));
+      sink.beginPage();
+      batch.forEach(sink::accept);
     }
   }
 

@@ -5,11 +5,12 @@ import dev.verdigris.crr.merge.MergeRetryPolicy;
 import dev.verdigris.crr.reap.PushFilter;
 import dev.verdigris.crr.tables.ProtectedTable;
 import dev.verdigris.crr.tables.SiteVersion;
+import dev.verdigris.crr.versions.ProvisionalVersionsTable;
 import dev.verdigris.model.Change;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
-import dev.verdigris.model.Epoch;
-import dev.verdigris.model.RangeSet;
+import dev.verdigris.model.Dependencies;
+import dev.verdigris.protocol.Effect;
 import dev.verdigris.store.RemoteResult;
 import dev.verdigris.versionvector.PendingVersionVector;
 import java.util.Collections;
@@ -36,19 +37,17 @@ public final class ChangeMerger {
   /// Merges a batch, then applies the cluster schema changes and constraint actions that result
   /// from it. A version that cannot be merged is parked and does not block the others.
   public RemoteResult apply(List<Changeset> batch) {
-    return apply(batch, List.of(), RangeSet.EMPTY);
+    return apply(new Effect.Apply(batch));
   }
 
-  /// Like [#apply(List)], and stores `epochs` in the same transaction.
-  ///
-  /// @param pushed see [dev.verdigris.protocol.Effect.Apply#pushed]
-  public RemoteResult apply(List<Changeset> batch, List<Epoch> epochs, RangeSet pushed) {
-    if (!ProtectedTable.isPresent(engine.tables()) && hasProtectedRecords(batch)) {
+  /// Like [#apply(List)], and stores the epochs and provisional versions in the same transaction.
+  public RemoteResult apply(Effect.Apply effect) {
+    if (!ProtectedTable.isPresent(engine.tables()) && hasProtectedRecords(effect.batch())) {
       // The table is empty, so this creates no version.
       schema.createProtectedTable();
     }
     DbVersion localHead = transactions.localHead();
-    Merged merged = merge(batch, epochs, pushed);
+    Merged merged = merge(effect);
     return applySchemaChanges(merged.result())
         .and(actions.runAfterMerge(merged.versions(), localHead));
   }
@@ -80,24 +79,28 @@ public final class ChangeMerger {
 
   private record Merged(RemoteResult result, List<SiteVersion> versions) {}
 
-  private Merged merge(List<Changeset> batch, List<Epoch> epochs, RangeSet pushed) {
+  private Merged merge(Effect.Apply effect) {
     return transactions.runWithRetries(
         MergeRetryPolicy.optimistic(),
         retryPolicy -> {
           engine.refresh();
-          List<Changeset> admitted = PushFilter.apply(engine.sql(), engine.tables(), batch, pushed);
+          List<Changeset> admitted =
+              PushFilter.apply(engine.sql(), engine.tables(), effect.batch(), effect.pushed());
           PendingVersionVector pending = transactions.versionVector().beginTransaction();
           Engine.ApplyResult merged =
               transactions.inMergeMode(() -> engine.apply(pending, admitted, retryPolicy));
           schema.recordDroppedWrites(merged.touched());
           engine.save(pending);
-          engine.saveEpochs(epochs);
+          engine.saveEpochs(effect.epochs());
+          Dependencies provisional = effect.provisional();
+          if (provisional != null) {
+            ProvisionalVersionsTable.save(engine.sql(), provisional);
+          }
           engine.gcMarks().checkAwaitedVersions();
           transactions.recordMergedRows(merged);
           boolean hasParked = engine.hasParked();
-          transactions.commit();
           return new Merged(
-              RemoteResult.of(transactions.versionVector().publish(pending), merged, hasParked),
+              RemoteResult.of(transactions.commit(pending), merged, hasParked),
               merged.touched().versions());
         });
   }

@@ -125,9 +125,8 @@ public final class LocalWrites {
     /// actor's entry is derived from the version log.
     public void commit() {
       if (members > 0) {
-        transactions.commit();
+        transactions.commit(pending);
         begun = false;
-        transactions.versionVector().publish(pending);
       }
     }
 

@@ -164,8 +164,7 @@ public final class SchemaManager {
           transactions.recordMergedRows(merged);
           transactions.recordSchemaChange();
           boolean hasParked = engine.hasParked();
-          transactions.commit();
-          versionVector.publish(pending);
+          transactions.commit(pending);
           return new SchemaResult(
               outcome, commit, RemoteResult.of(Collections.emptySortedMap(), merged, hasParked));
         });

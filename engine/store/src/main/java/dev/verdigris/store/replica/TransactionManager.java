@@ -8,6 +8,7 @@ import dev.verdigris.crr.tables.RowKey;
 import dev.verdigris.crr.tables.TriggerRollbacks;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorRecords;
+import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.Seq;
 import dev.verdigris.model.Timestamp;
@@ -24,6 +25,7 @@ import dev.verdigris.time.HybridClock;
 import dev.verdigris.versionvector.PendingVersionVector;
 import dev.verdigris.versionvector.VersionVector;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -127,6 +129,13 @@ public final class TransactionManager {
     }
   }
 
+  /// Commits a transaction that adds versions, and publishes them.
+  ///
+  /// @return the changed entries of the version vector
+  SortedMap<ActorId, ActorVersions> commit(PendingVersionVector pending) {
+    return versionVector.commit(pending, this::commit);
+  }
+
   void commit() {
     List<RowKey> discarded = engine.discardLog().finish();
     if (!discarded.isEmpty()) {
@@ -219,7 +228,8 @@ public final class TransactionManager {
         includesChanges.getAsBoolean() ? engine.readFresh(version, timestamp) : null,
         renewedEpoch,
         engine.localEpoch().current().id(),
-        reliesOnStoredRows);
+        reliesOnStoredRows,
+        versionVector.snapshot());
   }
 
   /// Records that the current transaction changes the schema.

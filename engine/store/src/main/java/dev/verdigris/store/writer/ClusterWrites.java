@@ -50,7 +50,7 @@ public final class ClusterWrites {
             RemoteResult result = null;
             merging.lock();
             try {
-              result = replica.merger().apply(effect.batch(), effect.epochs(), effect.pushed());
+              result = replica.merger().apply(effect);
               disk.commitSucceeded();
 
               publishConsequences(result);

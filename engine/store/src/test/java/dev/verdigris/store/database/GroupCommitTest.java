@@ -21,6 +21,7 @@ import dev.verdigris.store.writer.DiskMonitor;
 import dev.verdigris.store.writer.GroupCommit;
 import dev.verdigris.store.writer.LocalTransaction;
 import dev.verdigris.time.HybridClock;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -142,6 +143,32 @@ class GroupCommitTest {
         new Need.Whole(replica.actor(), VersionRange.of(1, 3)),
         changeset -> peer.apply(List.of(changeset)));
     assertThat(peer.digest()).isEqualTo(replica.digest());
+  }
+
+  /// SQLite polls after a number of instructions, so the point of the interrupt varies between rounds.
+  @Test
+  void memberWhoseSliceEndsAfterItsStatementsSkipsNoVersion() {
+    replica.core().transactions().includeChangesInCommits(() -> true);
+    enqueue(
+        "WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 30) INSERT INTO t SELECT i,"
+            + " 0 FROM n");
+    runAll();
+    for (int round = 0; round < 100; round++) {
+      enqueue("UPDATE t SET a = (a + 1) % 100 WHERE id = 1");
+      waiting.add(
+          new LocalTransaction<Long, RuntimeException>(
+              Deadline.NONE,
+              session -> {
+                long changes = session.execute("UPDATE t SET a = (a + 1) % 100");
+                nanos += Duration.ofSeconds(1).toNanos();
+                return changes;
+              },
+              true));
+      runAll();
+    }
+
+    assertThat(published).isEqualTo(LongStream.rangeClosed(1, 201).boxed().toList());
+    assertVersionVectorHead(201);
   }
 
   @Test
