@@ -1,5 +1,6 @@
 package dev.verdigris.store.replica;
 
+import dev.verdigris.model.Changeset;
 import dev.verdigris.crr.Engine;
 import dev.verdigris.crr.merge.MergeAttemptException;
 import dev.verdigris.crr.merge.MergeRetryPolicy;
@@ -219,13 +220,16 @@ public final class TransactionManager {
     if (engine.tables().haveConflicts()) {
       resolveConflicts(() -> engine.maintainConstraints(version));
     }
+    Changeset.Full changes =
+        includesChanges.getAsBoolean() ? engine.readFresh(version, timestamp) : null;
+    // Last, because any statement can be interrupted, and `pending` is not rolled back with a member.
     pending.recordLocalCommit(actor, version);
     return new Commit(
         pending.get(actor),
         version,
         lastSeq,
         timestamp,
-        includesChanges.getAsBoolean() ? engine.readFresh(version, timestamp) : null,
+        changes,
         renewedEpoch,
         engine.localEpoch().current().id(),
         reliesOnStoredRows,
