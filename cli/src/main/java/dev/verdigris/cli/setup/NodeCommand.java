@@ -2,6 +2,7 @@ package dev.verdigris.cli.setup;
 
 import dev.verdigris.admin.AdminCommand;
 import dev.verdigris.cli.support.CommandGroup;
+import dev.verdigris.cli.support.NodeStop;
 import dev.verdigris.discovery.admin.ServiceRequest;
 import dev.verdigris.pki.PkiRequest;
 import picocli.CommandLine.Command;
@@ -35,7 +36,7 @@ public final class NodeCommand extends CommandGroup {
           "Take this node's service instances out of every node's answers at once, and stop it."
               + " They return when it starts again.")
   void leave() {
-    send(new ServiceRequest.Leave());
+    NodeStop.stop(target(), () -> send(new ServiceRequest.Leave()));
   }
 
   @Command(

@@ -11,8 +11,11 @@ import dev.verdigris.model.Changeset;
 import dev.verdigris.model.ClusterId;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.Dependencies;
+import dev.verdigris.model.Epoch;
 import dev.verdigris.model.InvariantViolationError;
 import dev.verdigris.model.NodeAddress;
+import dev.verdigris.model.Position;
+import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.position.PositionWaits;
 import dev.verdigris.protocol.Effect;
@@ -37,6 +40,7 @@ import dev.verdigris.swim.MemberView;
 import dev.verdigris.swim.Swim;
 import dev.verdigris.sync.CachedSyncState;
 import dev.verdigris.sync.CatchUpTracker;
+import dev.verdigris.sync.ConfirmedVersions;
 import dev.verdigris.sync.LagTracker;
 import dev.verdigris.sync.LagView;
 import dev.verdigris.sync.PeerLag;
@@ -344,8 +348,20 @@ public final class NodeStateMachine {
     if (progress.sender().cluster().equals(swim.self().cluster())) {
       if (progress.body() instanceof ProgressBody.RecoveryRequest request) {
         forks.onEpochs(request.epochs(), now, out);
+      } else if (progress.body() instanceof ProgressBody.Ack(var positions)) {
+        positions.forEach(this::onAcknowledged);
       }
       waits.onMessage(progress.sender(), progress.body(), out);
+    }
+  }
+
+  private void onAcknowledged(Position position) {
+    for (Epoch epoch : forks.epochs(swim.self().actor())) {
+      if (epoch.actor().equals(position.actor())
+          && epoch.id() == position.epoch()
+          && epoch.first() <= position.version()) {
+        syncClient.confirmed().add(RangeSet.of(epoch.first(), position.version()));
+      }
     }
   }
 
@@ -712,6 +728,16 @@ public final class NodeStateMachine {
   /// Returns whether an operator has removed the member and it has not returned since.
   public boolean isRemoved(ActorId member) {
     return shared.removals().isRemoved(member);
+  }
+
+  /// Returns the local versions that peers are known to have. The caller must not modify them.
+  public ConfirmedVersions confirmedVersions() {
+    return syncClient.confirmed();
+  }
+
+  /// Returns whether stored versions may lack their effect until further ones arrive.
+  public boolean awaitsDependencies() {
+    return provisional.isWaiting();
   }
 
   /// Returns whether the last merge left parked versions.

@@ -2,6 +2,7 @@ package dev.verdigris.sync;
 
 import dev.verdigris.model.ActorGroup;
 import dev.verdigris.model.ActorId;
+import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.protocol.GcHorizon;
 import dev.verdigris.protocol.Need;
@@ -19,6 +20,9 @@ final class ClientSession {
   /// The client's progress counter when the session started. If it is unchanged at the end, the
   /// session achieved nothing.
   final long progressAtStart;
+
+  /// The local actor's versions when the session started. The peer has them if its digest is equal.
+  RangeSet ownVersionsAtStart = RangeSet.EMPTY;
 
   /// Ranges that the peer has and this node is missing, and that have not been requested yet.
   final ArrayDeque<Need> unrequested = new ArrayDeque<>();

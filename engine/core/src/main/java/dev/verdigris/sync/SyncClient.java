@@ -78,6 +78,7 @@ public final class SyncClient {
   private final RoundBackoff backoff;
   private final SyncPeerSelector peerSelector;
   private final UnaryOperator<List<Peer>> candidates;
+  private final ConfirmedVersions confirmed = new ConfirmedVersions();
   private final TreeMap<SyncId, ClientSession> sessions = new TreeMap<>();
 
   /// Closed sessions whose changesets have not all been applied. Each keeps its requested ranges
@@ -347,7 +348,9 @@ public final class SyncClient {
     var id = new SyncId(SyncId.Role.CLIENT, sessionsOpened++);
     peerSelector.recordAttempt(peer.actor(), now);
     Timestamp startedAt = clock.now();
-    sessions.put(id, new ClientSession(peer.actor(), check, progress, startedAt, now));
+    var session = new ClientSession(peer.actor(), check, progress, startedAt, now);
+    session.ownVersionsAtStart = localState.get(self).completeVersions();
+    sessions.put(id, session);
     SyncInvariants.checkClient(config, sessions.values(), draining.size(), shared.gate());
     out.accept(new Effect.EmitEvent(new Event.SyncStarted(id, peer.actor())));
     // The digests of the whole state visit all actors. Without them, a peer that cannot compare
@@ -401,6 +404,7 @@ public final class SyncClient {
           planRequests(id, session, state, now, out);
       case SyncMessage.Equal(var peerTime) when !session.hasState -> {
         recordCaughtUp(session, peerTime, out);
+        confirmed.onPeerState(session.ownVersionsAtStart);
         catchUp.onEqualState(session.peer, session.peerCatchingUp);
         provisional.onWholePeerState(Collections.emptySortedMap(), now);
         close(id, SyncEnd.DONE, out);
@@ -523,6 +527,11 @@ public final class SyncClient {
     ActorVersions peerViewOfSelf =
         remote.actors().getOrDefault(self, listsSelf ? ActorVersions.EMPTY : localState.get(self));
     checkForLostHistory(id, session, peerViewOfSelf, out);
+    if (listsSelf) {
+      confirmed.onPeerState(peerViewOfSelf.completeVersions());
+    } else if (session.equalGroups().stream().anyMatch(group -> group.contains(self))) {
+      confirmed.onPeerState(session.ownVersionsAtStart);
+    }
     var peer =
         new PeerState(
             session.peer,
@@ -771,6 +780,10 @@ public final class SyncClient {
     out.accept(new Effect.StopTimer(new TimerKey.SyncTimeout(id)));
     out.accept(
         new Effect.EmitEvent(new Event.SyncEnded(id, session.peer, end, session.changesets)));
+  }
+
+  public ConfirmedVersions confirmed() {
+    return confirmed;
   }
 
   /// Returns when a sync with each current peer last completed.

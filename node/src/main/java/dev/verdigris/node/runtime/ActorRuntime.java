@@ -56,6 +56,7 @@ import dev.verdigris.statemachine.NodeStateMachine;
 import dev.verdigris.statemachine.ProtocolConfig;
 import dev.verdigris.statemachine.ProtocolStats;
 import dev.verdigris.statemachine.UnreachableTarget;
+import dev.verdigris.store.Deadline;
 import dev.verdigris.store.StoreException;
 import dev.verdigris.store.database.Store;
 import dev.verdigris.swim.MemberView;
@@ -118,6 +119,9 @@ final class ActorRuntime implements NodeContext, ReplicaVerifier.Host {
   private final LargeRowLimits largeRows;
   private final HealthMonitor healthMonitor;
   private volatile @Nullable Integer memberId;
+
+  /// Null unless the node stops. An actor that only restarts keeps its database.
+  private volatile @Nullable Deadline handoverDeadline;
 
   private ActorRuntime(NodeSettings settings, boolean acceptsSnapshots, ShutdownStack resources)
       throws IOException, TlsException, NodeException, InterruptedException {
@@ -240,6 +244,7 @@ final class ActorRuntime implements NodeContext, ReplicaVerifier.Host {
       hooks.packetFilter().ifPresent(actor.transport::filterPackets);
       hooks.prepare(actor, resources);
       actor.startLoop();
+      resources.add("handover", () -> actor.handOver(hooks));
       hooks.start(actor, resources);
       if (settings.gossip().link().listensOnTcp()) {
         // Last, so that it never takes the port from a listener that the hooks open.
@@ -379,6 +384,23 @@ final class ActorRuntime implements NodeContext, ReplicaVerifier.Host {
 
   SnapshotReceiver snapshotReceiver() {
     return snapshotReceiver;
+  }
+
+  /// Like [#close], but lets a peer receive the local writes once the hooks' services have stopped.
+  void stop() {
+    if (termination.failureMessage() == null) {
+      handoverDeadline = Deadline.after(Handover.STOP_TIME_MAX);
+    }
+    close();
+  }
+
+  private void handOver(NodeHooks hooks) throws InterruptedException {
+    Deadline deadline = handoverDeadline;
+    String unconfirmed =
+        deadline == null ? null : new Handover(this, storage.initialHead()).run(deadline);
+    if (unconfirmed != null) {
+      hooks.onUnconfirmedWrites(unconfirmed);
+    }
   }
 
   /// Closes everything that this actor and its hooks have opened. Idempotent.

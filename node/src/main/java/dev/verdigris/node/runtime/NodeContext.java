@@ -13,6 +13,7 @@ import dev.verdigris.node.peers.RecordRelay;
 import dev.verdigris.node.settings.NodeSettings;
 import dev.verdigris.node.settings.ReloadableSettings;
 import dev.verdigris.node.status.CatchUpStatus;
+import dev.verdigris.node.status.LocalView;
 import dev.verdigris.node.status.ProblemRegistry;
 import dev.verdigris.node.storage.SchemaReconciler;
 import dev.verdigris.node.verify.ReplicaVerifier;
@@ -69,6 +70,11 @@ public interface NodeContext {
 
   /// Returns whether this actor has caught up with its peers.
   CatchUpStatus catchUp();
+
+  /// Returns whether this actor may act on the data that it has.
+  default LocalView view() {
+    return new LocalView(catchUp(), problems(), this::isUnableToApply);
+  }
 
   /// Runs a query against the protocol state machine on the event loop.
   ///

@@ -30,6 +30,10 @@ public interface NodeHooks {
   void start(NodeContext node, ShutdownStack resources)
       throws NodeException, IOException, TlsException, InterruptedException;
 
+  /// Called when the node stops although no peer has confirmed some of its writes, after the resources
+  /// of [#start] are closed and before those of [#prepare] are. The node has already logged that.
+  default void onUnconfirmedWrites(String description) {}
+
   /// Returns a filter for the packets from peers, with which a test injects network faults.
   default Optional<PacketFilter> packetFilter() {
     return Optional.empty();

@@ -128,12 +128,12 @@ public final class NodeSupervisor implements AutoCloseable {
             || isDiskError(failure.getCause()));
   }
 
-  /// Leaves the cluster and closes everything. Waits for a restart that is in progress.
+  /// Hands the local writes to a peer, leaves the cluster and closes everything. Waits for a restart that is in progress.
   @Override
   public void close() {
     synchronized (lifecycle) {
       closed = true;
-      current.close();
+      current.stop();
       current.snapshotReceiver().discard();
       current.termination().requestActorEnd(); // lets the supervisor thread exit
     }

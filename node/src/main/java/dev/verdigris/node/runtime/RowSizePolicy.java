@@ -21,8 +21,8 @@ final class RowSizePolicy {
   /// Longer than the interval between two syncs, each of which requests a skipped row again.
   private static final long PROBLEM_NANOS = Duration.ofMinutes(2).toNanos();
 
-  /// A node that has skipped a row counts as caught up after this long. It would otherwise wait for
-  /// that row, and serve no lookups.
+  /// A node that has skipped a row stops waiting to catch up after this long. It would otherwise
+  /// serve no lookups.
   private static final long READY_NANOS = Duration.ofSeconds(10).toNanos();
 
   private final NodeContext node;
@@ -99,7 +99,7 @@ final class RowSizePolicy {
     if (skipped > 0
         && System.nanoTime() - firstSkippedAtNanos > READY_NANOS
         && !node.catchUp().isCaughtUp()) {
-      node.catchUp().markCaughtUp();
+      node.catchUp().markGivenUp();
     }
   }
 }

@@ -9,12 +9,13 @@ import java.util.concurrent.TimeUnit;
 ///
 /// A node is *caught up* once it has applied everything that its peers had when it met them. It is
 /// *ready* once it is caught up or has waited in vain for a peer until the catch-up timeout. Neither
-/// state is lost again during the actor's lifetime. Readiness is not enough to act on the absence of
-/// rows; see `docs/design/automatic-changes.md`.
+/// state is lost again during the actor's lifetime. [LocalView] decides whether the node may act on
+/// its data.
 public final class CatchUpStatus {
   private final Milestone ready = new Milestone();
   private final Milestone caughtUp = new Milestone();
   private volatile boolean hasEverCaughtUp;
+  private volatile boolean hasGivenUp;
   private volatile long begunNanos = System.nanoTime();
 
   private static final class Milestone {
@@ -54,10 +55,16 @@ public final class CatchUpStatus {
     return hasEverCaughtUp;
   }
 
-  /// Returns whether the node has caught up, or has stopped waiting with a database that once had. Its
-  /// data may then be old, but is not that of an unfinished join.
-  public boolean hasCompleteData() {
-    return isCaughtUp() || (isReady() && hasEverCaughtUp);
+  /// Returns whether the node has stopped waiting to catch up, because it cannot hold a row of its peers.
+  /// It then answers lookups with what it has.
+  public boolean hasGivenUp() {
+    return hasGivenUp;
+  }
+
+  /// Makes [#hasGivenUp] and [#isReady] true. Only the node's runtime calls this.
+  public void markGivenUp() {
+    hasGivenUp = true;
+    ready.reach();
   }
 
   /// Makes [#hasEverCaughtUp] true. Only the node's runtime calls this.

@@ -47,6 +47,9 @@ import tools.jackson.core.JacksonException;
 /// 0700 and then moved to its final path. Even if the mode is changed later, only the node's own
 /// user and root are served.
 public final class AdminSocket implements AutoCloseable {
+  /// The command whose response ends when the node has stopped; see [#endStopWatches].
+  public static final String AWAIT_STOP = "AwaitStop";
+
   static final int COMMAND_BYTES_MAX = 1024 * 1024;
   static final int CONNECTIONS_MAX = 64;
 
@@ -68,6 +71,9 @@ public final class AdminSocket implements AutoCloseable {
   private final List<AdminRoute<?>> routes;
   private final Semaphore connectionPermits = new Semaphore(CONNECTIONS_MAX);
   private final Set<SocketChannel> clients = ConcurrentHashMap.newKeySet();
+
+  /// The clients that have sent [#AWAIT_STOP]. They stay connected when the socket is closed.
+  private final Set<SocketChannel> stopWatches = ConcurrentHashMap.newKeySet();
 
   private AdminSocket(
       Path path,
@@ -191,7 +197,12 @@ public final class AdminSocket implements AutoCloseable {
         if (frame == null) {
           return;
         }
-        if (!dispatch(client, parse(frame))) {
+        List<Object> candidates = parse(frame);
+        if (candidates.contains(AWAIT_STOP)) {
+          watchStop(client);
+          return;
+        }
+        if (!dispatch(client, candidates)) {
           sendError(client, "unknown admin command or invalid arguments");
           return;
         }
@@ -202,7 +213,33 @@ public final class AdminSocket implements AutoCloseable {
       LOG.log(System.Logger.Level.DEBUG, "admin connection failed", failure);
     } finally {
       clients.remove(client);
+      stopWatches.remove(client);
       connectionPermits.release();
+    }
+  }
+
+  /// Returns when either side closes the connection.
+  private void watchStop(SocketChannel client) throws IOException {
+    clients.remove(client);
+    stopWatches.add(client);
+    new ReplyWriter(client).log("waiting for the node to stop");
+    var _ = client.read(ByteBuffer.allocate(1));
+  }
+
+  /// Ends the responses to [#AWAIT_STOP]. Call it after [#close].
+  ///
+  /// @param error null if the node has stopped without a problem
+  public void endStopWatches(@Nullable String error) {
+    for (SocketChannel client : stopWatches) {
+      try (client) {
+        if (error == null) {
+          writeFrame(client, "Success");
+        } else {
+          sendError(client, error);
+        }
+      } catch (IOException _) {
+        // The client no longer waits.
+      }
     }
   }
 
@@ -332,7 +369,7 @@ public final class AdminSocket implements AutoCloseable {
     }
   }
 
-  /// Stops listening, closes every connection and removes the socket file, unless another process
+  /// Stops listening, closes the connections that do not [await the stop][#AWAIT_STOP] and removes the socket file, unless another process
   /// has replaced it with its own.
   @Override
   public void close() throws IOException {

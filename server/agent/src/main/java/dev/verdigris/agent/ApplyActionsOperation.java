@@ -3,26 +3,17 @@ package dev.verdigris.agent;
 import dev.verdigris.admin.AdminHandler.Replies;
 import dev.verdigris.admin.ApplyActions;
 import dev.verdigris.node.runtime.NodeContext;
-import dev.verdigris.node.status.NodeProblem;
-import dev.verdigris.node.status.ProblemCode;
+import dev.verdigris.node.status.LocalView.Requirement;
+import dev.verdigris.statemachine.NodeStateMachine;
 import dev.verdigris.sync.LagView;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Set;
 
 /// Runs the pending constraint actions for an operator, unless this node knows that it lacks writes
 /// which could make the listed rows valid.
 final class ApplyActionsOperation {
   private static final Duration LAG_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
-
-  /// The problems, besides the critical ones, with which the tables may lack writes.
-  private static final Set<ProblemCode> INCOMPLETE_VIEW =
-      Set.of(
-          ProblemCode.NOT_CAUGHT_UP,
-          ProblemCode.ISOLATED,
-          ProblemCode.PARKED_VERSIONS,
-          ProblemCode.SCHEMA_MISMATCH);
 
   private final NodeContext node;
 
@@ -57,11 +48,16 @@ final class ApplyActionsOperation {
         Duration waited = Duration.ofNanos(System.nanoTime() - startNanos);
         LagView lag = node.lag();
         requireCompleteView();
-        if (lag.versions() == 0 || lag.age().plus(POLL_INTERVAL).compareTo(waited) < 0) {
+        boolean hasKnownVersions =
+            lag.versions() == 0 || lag.age().plus(POLL_INTERVAL).compareTo(waited) < 0;
+        if (hasKnownVersions && !node.inspect(NodeStateMachine::awaitsDependencies)) {
           return;
         }
         if (waited.compareTo(LAG_TIMEOUT) > 0) {
-          throw rejection("it lacks " + lag.versions() + " transactions of other nodes");
+          throw rejection(
+              "it lacks "
+                  + (hasKnownVersions ? "some" : lag.versions())
+                  + " transactions of other nodes");
         }
         Thread.sleep(POLL_INTERVAL);
       }
@@ -72,13 +68,9 @@ final class ApplyActionsOperation {
   }
 
   private void requireCompleteView() {
-    if (!node.catchUp().isCaughtUp()) {
-      throw rejection("it has not caught up with its peers");
-    }
-    for (NodeProblem problem : node.problems().list()) {
-      if (problem.code().isCritical() || INCOMPLETE_VIEW.contains(problem.code())) {
-        throw rejection("it has the problem " + problem.code().code());
-      }
+    String objection = node.view().objectionTo(Requirement.EXACT);
+    if (objection != null) {
+      throw rejection(objection);
     }
   }
 

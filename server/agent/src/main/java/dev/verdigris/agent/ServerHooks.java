@@ -33,6 +33,8 @@ final class ServerHooks implements NodeHooks {
   private final SocketStore sockets;
   private @Nullable ComponentSet prepared; // confined to the thread that starts an actor
   private volatile @Nullable Running running;
+  private volatile @Nullable AdminSocket admin;
+  private volatile @Nullable String unconfirmedWrites;
 
   ServerHooks(Config initial, StopRequest stopRequest, SocketStore sockets) {
     this.sockets = sockets;
@@ -59,7 +61,20 @@ final class ServerHooks implements NodeHooks {
 
   @Override
   public void prepare(NodeContext node, ShutdownStack resources) {
+    resources.add("stop watches", this::endStopWatches);
     prepared = ComponentSet.create(node, initial, latest(), stopRequest, sockets, resources);
+  }
+
+  @Override
+  public void onUnconfirmedWrites(String description) {
+    unconfirmedWrites = "the node has stopped, but " + description;
+  }
+
+  private void endStopWatches() {
+    AdminSocket socket = admin;
+    if (socket != null) {
+      socket.endStopWatches(unconfirmedWrites);
+    }
   }
 
   @Override
@@ -81,7 +96,7 @@ final class ServerHooks implements NodeHooks {
             AdminCommand::fromJson, new Operations(components, reloader, stopRequest)));
     routes.add(components.users().adminRoute());
     components.all().forEach(component -> routes.addAll(component.adminRoutes()));
-    resources.add("admin socket", AdminSocket.open(initial.admin().udsPath(), routes));
+    admin = resources.add("admin socket", AdminSocket.open(initial.admin().udsPath(), routes));
 
     LOG.log(
         Level.INFO,

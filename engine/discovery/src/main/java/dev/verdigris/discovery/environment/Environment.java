@@ -65,7 +65,13 @@ public interface Environment {
   void followMembership(BiConsumer<Identity, List<MemberView>> initial, Consumer<Event> listener);
 
   /// Returns whether this node has applied everything that its peers had when it met them.
+  /// A node that cannot hold one of their rows counts too, so that it answers lookups.
   boolean isCaughtUp();
+
+  /// Like [#isCaughtUp], without that exception.
+  default boolean mayActOnAbsentRows() {
+    return isCaughtUp();
+  }
 
   /// Returns whether the changes of peers fail, or have waited for the database for seconds. Does not block.
   default boolean isUnableToApply() {

@@ -105,7 +105,7 @@ final class Publisher {
 
   /// Returns whether all the rows from which this node restores its registrations have arrived.
   boolean canFinishRestore() {
-    return registrations.needsRestore() && node.isCaughtUp();
+    return registrations.needsRestore() && node.mayActOnAbsentRows();
   }
 
   /// Finds the rows that differ; none if another node owns the name. The caller must [#write] the

@@ -1,6 +1,5 @@
 package dev.verdigris.store.replica;
 
-import dev.verdigris.model.Changeset;
 import dev.verdigris.crr.Engine;
 import dev.verdigris.crr.merge.MergeAttemptException;
 import dev.verdigris.crr.merge.MergeRetryPolicy;
@@ -10,6 +9,7 @@ import dev.verdigris.crr.tables.TriggerRollbacks;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorRecords;
 import dev.verdigris.model.ActorVersions;
+import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.Seq;
 import dev.verdigris.model.Timestamp;
@@ -222,7 +222,8 @@ public final class TransactionManager {
     }
     Changeset.Full changes =
         includesChanges.getAsBoolean() ? engine.readFresh(version, timestamp) : null;
-    // Last, because any statement can be interrupted, and `pending` is not rolled back with a member.
+    // Last, because any statement can be interrupted, and `pending` is not rolled back with a
+    // member.
     pending.recordLocalCommit(actor, version);
     return new Commit(
         pending.get(actor),

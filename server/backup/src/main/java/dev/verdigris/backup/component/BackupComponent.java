@@ -45,10 +45,7 @@ final class BackupComponent implements Component<BackupConfig> {
     Path database = node.settings().storage().database().toAbsolutePath();
     schedule =
         ScheduledBackups.start(
-            config,
-            database,
-            () -> BackupOwner.of(context.nodeName(), node.store()),
-            node.catchUp());
+            config, database, () -> BackupOwner.of(context.nodeName(), node.store()), node.view());
   }
 
   @Override

@@ -8,7 +8,8 @@ import dev.verdigris.backup.SnapshotSeries;
 import dev.verdigris.component.Component;
 import dev.verdigris.config.BackupConfig;
 import dev.verdigris.node.files.FileProblem;
-import dev.verdigris.node.status.CatchUpStatus;
+import dev.verdigris.node.status.LocalView;
+import dev.verdigris.node.status.LocalView.Requirement;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
@@ -41,7 +42,7 @@ final class ScheduledBackups implements AutoCloseable {
   private static final Duration CATCH_UP_POLL_INTERVAL = Duration.ofMillis(500);
 
   private final SnapshotSeries series;
-  private final CatchUpStatus catchUp;
+  private final LocalView view;
   private final Duration interval;
   private final InstantSource clock;
   private final CountDownLatch closed = new CountDownLatch(1);
@@ -72,9 +73,8 @@ final class ScheduledBackups implements AutoCloseable {
     }
   }
 
-  ScheduledBackups(
-      SnapshotSeries series, CatchUpStatus catchUp, Duration interval, InstantSource clock) {
-    this.catchUp = catchUp;
+  ScheduledBackups(SnapshotSeries series, LocalView view, Duration interval, InstantSource clock) {
+    this.view = view;
     this.series = series;
     this.interval = interval;
     this.clock = clock;
@@ -83,7 +83,7 @@ final class ScheduledBackups implements AutoCloseable {
 
   /// Starts the schedule. Returns null if no backup target is configured.
   static @Nullable ScheduledBackups start(
-      BackupConfig config, Path database, Supplier<BackupOwner> owner, CatchUpStatus catchUp) {
+      BackupConfig config, Path database, Supplier<BackupOwner> owner, LocalView view) {
     BackupTarget target = target(config);
     if (target == null) {
       return null;
@@ -91,7 +91,7 @@ final class ScheduledBackups implements AutoCloseable {
     var backups =
         new ScheduledBackups(
             new SnapshotSeries(database, target, config.keep(), owner),
-            catchUp,
+            view,
             config.interval(),
             InstantSource.system());
     backups.thread.start();
@@ -121,9 +121,9 @@ final class ScheduledBackups implements AutoCloseable {
     }
   }
 
-  /// Returns whether the schedule has yet to begin. A timeout also makes a node ready.
+  /// Returns whether the schedule has yet to begin.
   boolean isWaiting() {
-    return !catchUp.hasEverCaughtUp() || !catchUp.isReady();
+    return !view.meets(Requirement.ONCE_COMPLETE);
   }
 
   SnapshotSeries series() {

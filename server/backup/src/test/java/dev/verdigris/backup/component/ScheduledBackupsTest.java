@@ -18,6 +18,8 @@ import dev.verdigris.net.tls.CertificateFiles.Existing;
 import dev.verdigris.net.tls.Credentials;
 import dev.verdigris.net.tls.KeyFiles;
 import dev.verdigris.node.status.CatchUpStatus;
+import dev.verdigris.node.status.LocalView;
+import dev.verdigris.node.status.ProblemRegistry;
 import dev.verdigris.store.ReplicaConfig;
 import dev.verdigris.store.database.DatabaseCheck;
 import dev.verdigris.store.database.Replica;
@@ -50,6 +52,7 @@ class ScheduledBackupsTest {
 
   @TempDir private Path directory;
   private final CatchUpStatus catchUp = new CatchUpStatus();
+  private final LocalView view = new LocalView(catchUp, new ProblemRegistry(), () -> false);
   private Path backupDirectory = Path.of("");
   private Instant now = Instant.parse("2026-05-01T12:00:00Z");
 
@@ -65,12 +68,12 @@ class ScheduledBackupsTest {
   private ScheduledBackups backups() {
     var target = new SnapshotDirectory(backupDirectory);
     var series = new SnapshotSeries(directory.resolve("state.db"), target, 2, () -> OWNER);
-    return new ScheduledBackups(series, catchUp, DAY, () -> now);
+    return new ScheduledBackups(series, view, DAY, () -> now);
   }
 
   private ScheduledBackups start(BackupConfig config) {
     return Objects.requireNonNull(
-        ScheduledBackups.start(config, directory.resolve("state.db"), () -> OWNER, catchUp));
+        ScheduledBackups.start(config, directory.resolve("state.db"), () -> OWNER, view));
   }
 
   private List<String> names() throws IOException {

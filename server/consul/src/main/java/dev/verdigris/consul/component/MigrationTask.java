@@ -7,6 +7,7 @@ import dev.verdigris.consul.CatalogPublisher;
 import dev.verdigris.net.FailureReason;
 import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.node.runtime.NodeContext;
+import dev.verdigris.node.status.LocalView.Requirement;
 import dev.verdigris.node.status.NodeProblem;
 import dev.verdigris.node.status.ProblemCode;
 import java.io.IOException;
@@ -29,14 +30,16 @@ final class MigrationTask implements AutoCloseable {
 
   private final NodeContext node;
   private final String action;
+  private final Requirement requirement;
   private final Step step;
   private final Thread thread;
   private volatile @Nullable NodeProblem problem;
   private volatile boolean isClosed;
 
-  private MigrationTask(NodeContext node, String action, Step step) {
+  private MigrationTask(NodeContext node, String action, Requirement requirement, Step step) {
     this.node = node;
     this.action = action;
+    this.requirement = requirement;
     this.step = step;
     this.thread = Thread.ofVirtual().name("consul-migration").unstarted(this::run);
   }
@@ -53,12 +56,11 @@ final class MigrationTask implements AutoCloseable {
         yield new MigrationTask(
             node,
             "publish the moved hosts in Consul",
+            // With an outdated view, the node lets its lease expire, so that another one takes
+            // over.
+            Requirement.CURRENT,
             () -> {
-              // Such a node would report the other hosts as failed, or deregister their instances.
-              if (!node.problems().has(ProblemCode.ISOLATED)
-                  && !node.problems().has(ProblemCode.STALE)) {
-                publisher.publish();
-              }
+              publisher.publish();
               return false;
             });
       }
@@ -66,6 +68,7 @@ final class MigrationTask implements AutoCloseable {
           new MigrationTask(
               node,
               "delete the mirrored rows",
+              Requirement.CAUGHT_UP,
               () -> {
                 rows.transact(
                     Stream.of("consul_services", "consul_checks")
@@ -91,7 +94,7 @@ final class MigrationTask implements AutoCloseable {
   private void run() {
     try {
       node.catchUp().awaitReady();
-      while (!isClosed && !(node.catchUp().isCaughtUp() && attempt())) {
+      while (!isClosed && !(node.view().meets(requirement) && attempt())) {
         Thread.sleep(INTERVAL);
       }
     } catch (InterruptedException _) {

@@ -9,6 +9,7 @@ import dev.verdigris.model.ActorId;
 import dev.verdigris.model.NodeAddress;
 import dev.verdigris.node.lifecycle.NodeStoppingException;
 import dev.verdigris.node.runtime.NodeContext;
+import dev.verdigris.node.status.LocalView.Requirement;
 import dev.verdigris.node.status.ProblemCode;
 import dev.verdigris.node.transport.Addresses;
 import dev.verdigris.protocol.Event;
@@ -107,7 +108,12 @@ record NodeEnvironment(
 
   @Override
   public boolean isCaughtUp() {
-    return node.catchUp().isCaughtUp();
+    return node.catchUp().isCaughtUp() || node.catchUp().hasGivenUp();
+  }
+
+  @Override
+  public boolean mayActOnAbsentRows() {
+    return node.view().meets(Requirement.CAUGHT_UP);
   }
 
   @Override

@@ -5,6 +5,7 @@ import dev.verdigris.http.HealthStatus;
 import dev.verdigris.node.runtime.NodeContext;
 import dev.verdigris.node.runtime.PeerBehind;
 import dev.verdigris.node.runtime.ProtocolSample;
+import dev.verdigris.node.status.LocalView.Requirement;
 import dev.verdigris.node.status.NodeProblem;
 import dev.verdigris.sync.PeerLag;
 import java.util.Comparator;
@@ -38,7 +39,7 @@ record NodeHealthProvider(ComponentContext context) implements HealthStatus.Sour
 
   @Override
   public boolean isReady() {
-    return context.node().catchUp().hasCompleteData();
+    return context.node().view().meets(Requirement.ONCE_COMPLETE);
   }
 
   @Override

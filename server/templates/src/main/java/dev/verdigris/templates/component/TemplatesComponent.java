@@ -7,6 +7,7 @@ import dev.verdigris.component.ComponentContext;
 import dev.verdigris.component.Metric;
 import dev.verdigris.config.TemplatesConfig;
 import dev.verdigris.node.runtime.NodeContext;
+import dev.verdigris.node.status.LocalView.Requirement;
 import dev.verdigris.templates.Delays;
 import dev.verdigris.templates.LiveTemplate;
 import dev.verdigris.templates.LiveTemplates;
@@ -81,7 +82,7 @@ public final class TemplatesComponent implements Component<TemplatesConfig>, Tem
 
   private synchronized void renderPending() {
     TemplatesConfig config = pending;
-    if (config == null || !context.node().catchUp().hasCompleteData()) {
+    if (config == null || !context.node().view().meets(Requirement.ONCE_COMPLETE)) {
       return;
     }
     pending = null;
