@@ -578,7 +578,7 @@ final class SimProcess {
     Session session = sessions.get(id);
     if (session != null) {
       if (session.dependencies == null) {
-        session.dependencies = new DependencyAnnouncer(request.baseline());
+        session.dependencies = new DependencyAnnouncer(host.actor, request.baseline());
       }
       session.needs.addAll(request.needs());
       session.serving = true;

@@ -81,7 +81,7 @@ public sealed interface Changeset {
     /// Returns whether a broadcast can tell the receivers the dependencies, which follow the context.
     /// Otherwise the chunk is left to sync.
     public boolean isFitForBroadcast() {
-      return dependencies.isEmpty() || context != null && !dependencies.isUnknown();
+      return dependencies.isEmpty() || context != null && dependencies.holders().isEmpty();
     }
 
     /// Returns whether this chunk covers the whole transaction.

@@ -2,34 +2,63 @@ package dev.verdigris.model;
 
 import java.util.Collections;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BiFunction;
 
 /// Versions that a node needs before it can rely on some changesets, because they may have overwritten
 /// cells that those changesets omit. See `docs/design/sync.md#provisional-versions`.
 ///
-/// @param versions by actor, without empty sets. Beyond [#RANGES_MAX] ranges, none are listed
-/// @param isUnknown whether there are too many to list, so that any version may be among them
-public record Dependencies(SortedMap<ActorId, RangeSet> versions, boolean isUnknown) {
+/// @param versions by actor, without empty sets
+/// @param holders members that have further such versions, which are too many to list
+public record Dependencies(SortedMap<ActorId, RangeSet> versions, SortedSet<ActorId> holders) {
+  /// The most ranges that one message lists, and the most holders.
   public static final int RANGES_MAX = 4_096;
 
   public static final Dependencies NONE = of(Map.of());
-  public static final Dependencies UNKNOWN = new Dependencies(new TreeMap<>(), true);
 
   public Dependencies {
     var listed = new TreeMap<>(versions);
     listed.values().removeIf(RangeSet::isEmpty);
-    isUnknown |= listed.values().stream().mapToLong(RangeSet::rangeCount).sum() > RANGES_MAX;
-    versions = isUnknown ? Collections.emptySortedMap() : Collections.unmodifiableSortedMap(listed);
+    versions = Collections.unmodifiableSortedMap(listed);
+    var bounded = new TreeSet<>(holders);
+    while (bounded.size() > RANGES_MAX) {
+      bounded.pollLast();
+    }
+    holders = Collections.unmodifiableSortedSet(bounded);
   }
 
   public static Dependencies of(Map<ActorId, RangeSet> versions) {
-    return new Dependencies(new TreeMap<>(versions), false);
+    return new Dependencies(new TreeMap<>(versions), Collections.emptySortedSet());
+  }
+
+  /// Returns dependencies on everything that a member has.
+  public static Dependencies onAllOf(ActorId holder) {
+    return new Dependencies(Collections.emptySortedMap(), new TreeSet<>(Set.of(holder)));
   }
 
   public boolean isEmpty() {
-    return versions.isEmpty() && !isUnknown;
+    return versions.isEmpty() && holders.isEmpty();
+  }
+
+  /// Returns whether more than [#RANGES_MAX] ranges are listed.
+  public boolean isTooLarge() {
+    return versions.values().stream().mapToLong(RangeSet::rangeCount).sum() > RANGES_MAX;
+  }
+
+  /// Returns these dependencies with a holder in place of their versions.
+  ///
+  /// @param holder has the listed versions
+  public Dependencies unlisted(ActorId holder) {
+    return new Dependencies(Collections.emptySortedMap(), holders).plus(onAllOf(holder));
+  }
+
+  /// Returns these dependencies, or if they are too large, the [#unlisted] ones.
+  public Dependencies limited(ActorId holder) {
+    return isTooLarge() ? unlisted(holder) : this;
   }
 
   /// Returns the listed versions of an actor.
@@ -39,7 +68,7 @@ public record Dependencies(SortedMap<ActorId, RangeSet> versions, boolean isUnkn
 
   /// Returns whether any version from `first` to `last` may be among these.
   public boolean intersects(ActorId actor, long first, long last) {
-    return isUnknown || get(actor).intersects(first, last);
+    return !holders.isEmpty() || get(actor).intersects(first, last);
   }
 
   public Dependencies plus(Dependencies other) {
@@ -48,7 +77,9 @@ public record Dependencies(SortedMap<ActorId, RangeSet> versions, boolean isUnkn
     }
     var union = new TreeMap<>(versions);
     other.versions.forEach((actor, added) -> union.merge(actor, added, RangeSet::plus));
-    return new Dependencies(union, isUnknown || other.isUnknown);
+    var allHolders = new TreeSet<>(holders);
+    allHolders.addAll(other.holders);
+    return new Dependencies(union, allHolders);
   }
 
   /// Removes the versions that `other` lists.
@@ -60,6 +91,6 @@ public record Dependencies(SortedMap<ActorId, RangeSet> versions, boolean isUnkn
   public Dependencies map(BiFunction<ActorId, RangeSet, RangeSet> replacement) {
     var replaced = new TreeMap<>(versions);
     replaced.replaceAll(replacement);
-    return new Dependencies(replaced, isUnknown);
+    return new Dependencies(replaced, holders);
   }
 }

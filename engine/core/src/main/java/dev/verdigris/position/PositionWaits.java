@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Tracks the waits of this node's clients, and the positions that peers want acknowledged. It does
 /// nothing, and sends nothing, while no client in the cluster waits.
@@ -129,21 +130,26 @@ public final class PositionWaits {
       }
       case ProgressBody.Ack(var positions) -> {
         for (Position position : positions) {
-          confirm(position, List.of(from.actor()), out);
+          confirm(position, List.of(from.actor()), from.address(), out);
           relay.onAck(from.actor(), position);
         }
       }
       case ProgressBody.IndirectAckRequest request ->
           relay.onRequest(from.address(), request, cluster.peers());
-      case ProgressBody.ForwardedAcks(var position, var members) -> confirm(position, members, out);
+      case ProgressBody.ForwardedAcks(var position, var members) ->
+          confirm(position, members, null, out);
       case ProgressBody.RecoveryRequest request -> barriers.onRequest(from, request);
       case ProgressBody.RecoveryReport report -> barriers.onReport(from, report);
     }
   }
 
-  private void confirm(Position position, List<ActorId> members, Consumer<? super Effect> out) {
+  private void confirm(
+      Position position,
+      List<ActorId> members,
+      @Nullable NodeAddress address,
+      Consumer<? super Effect> out) {
     for (ReplicaWait wait : unconfirmed.at(position)) {
-      members.forEach(wait::confirm);
+      members.forEach(member -> wait.confirm(member, address));
       endIfSatisfied(wait, out);
     }
   }

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
@@ -43,6 +44,12 @@ final class ReplicaWait {
   private final Set<ActorId> asked = new TreeSet<>();
   private final Set<ActorId> confirmed = new TreeSet<>();
 
+  /// The address at which each member was asked.
+  private final Map<ActorId, NodeAddress> addresses = new TreeMap<>();
+
+  /// The addresses of the confirmations that count. A host that restarts as a new actor confirms twice.
+  private final Set<NodeAddress> replicas = new TreeSet<>();
+
   /// If all live members must confirm, those that have not; null until they are known.
   private @Nullable Set<ActorId> outstanding;
 
@@ -61,7 +68,10 @@ final class ReplicaWait {
 
   /// Sends the requests that are due. Call it at the start and on each tick.
   void ask(ClusterView cluster, Sender sender) {
-    List<Peer> peers = cluster.peers();
+    // This node's previous actor can still be listed at its address.
+    NodeAddress own = cluster.self().address();
+    List<Peer> peers =
+        cluster.peers().stream().filter(peer -> !peer.address().equals(own)).toList();
     if (needsAll() && !cluster.isJoining()) {
       var live = new TreeSet<>(peers.stream().map(Peer::actor).toList());
       if (outstanding == null) {
@@ -80,7 +90,10 @@ final class ReplicaWait {
             .limit(fanout)
             .filter(peer -> !asked.contains(peer.actor()))
             .toList();
-    due.forEach(peer -> asked.add(peer.actor()));
+    for (Peer peer : due) {
+      asked.add(peer.actor());
+      addresses.put(peer.actor(), peer.address());
+    }
     List<Peer> relays = due.size() > DIRECT_PEERS_MAX ? cluster.ackRelays() : List.of();
     if (relays.isEmpty()) {
       due.forEach(peer -> sender.requestAck(peer.address(), position()));
@@ -108,8 +121,15 @@ final class ReplicaWait {
             sender.send(relay, new ProgressBody.IndirectAckRequest(position(), members)));
   }
 
-  void confirm(ActorId peer) {
-    confirmed.add(peer);
+  /// @param address null if a relay has forwarded the confirmation
+  void confirm(ActorId peer, @Nullable NodeAddress address) {
+    NodeAddress host = address == null ? addresses.get(peer) : address;
+    if (host == null) {
+      return; // It was forwarded for another wait, and this one has yet to ask that member.
+    }
+    if (confirmed.add(peer)) {
+      replicas.add(host);
+    }
     if (outstanding != null) {
       outstanding.remove(peer);
     }
@@ -118,7 +138,7 @@ final class ReplicaWait {
   boolean isSatisfied() {
     return needsAll()
         ? outstanding != null && outstanding.isEmpty()
-        : confirmed.size() >= goal.replicas();
+        : replicas.size() >= goal.replicas();
   }
 
   Position position() {
@@ -130,6 +150,6 @@ final class ReplicaWait {
   }
 
   Effect.WaitEnded result() {
-    return new Effect.WaitEnded(id, isSatisfied(), confirmed.size());
+    return new Effect.WaitEnded(id, isSatisfied(), replicas.size());
   }
 }

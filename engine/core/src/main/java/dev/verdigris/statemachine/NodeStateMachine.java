@@ -226,6 +226,7 @@ public final class NodeStateMachine {
       case Input.TimerFired(var key) -> onTimer(key, now, out);
       case Input.Committed(var localVersions, var changes) -> {
         updateVersions(swim.self().actor(), localVersions, now, out);
+        provisional.onVersionsChanged();
         changes.forEach(chunk -> originate(chunk, now));
       }
       case Input.EpochRenewed(var epoch) -> forks.onEpochRenewed(epoch);

@@ -12,10 +12,12 @@ import org.jspecify.annotations.Nullable;
 /// of the versions that it serves, and the client does not know them from the server's state. Confined
 /// to the thread that serves the session.
 public final class DependencyAnnouncer {
+  private final ActorId self;
   private ActorRecords announced;
 
   /// @param baseline see [dev.verdigris.protocol.Effect.ServeChanges#baseline]
-  public DependencyAnnouncer(ActorRecords baseline) {
+  public DependencyAnnouncer(ActorId self, ActorRecords baseline) {
+    this.self = self;
     announced = baseline;
   }
 
@@ -26,6 +28,6 @@ public final class DependencyAnnouncer {
     ActorRecords current = ActorRecords.of(readable);
     Dependencies added = Dependencies.of(current.completeVersionsBeyond(announced));
     announced = current;
-    return added.isEmpty() ? null : new SyncMessage.DependsOn(added);
+    return added.isEmpty() ? null : new SyncMessage.DependsOn(added.limited(self));
   }
 }

@@ -406,7 +406,7 @@ public final class SyncClient {
         recordCaughtUp(session, peerTime, out);
         confirmed.onPeerState(session.ownVersionsAtStart);
         catchUp.onEqualState(session.peer, session.peerCatchingUp);
-        provisional.onWholePeerState(Collections.emptySortedMap(), now);
+        provisional.onWholePeerState(session.peer, Collections.emptySortedMap(), now);
         close(id, SyncEnd.DONE, out);
       }
       case SyncMessage.Rejected(var reason) when !session.hasState -> {
@@ -416,7 +416,7 @@ public final class SyncClient {
         close(id, SyncEnd.REJECTED, out);
       }
       case SyncMessage.DependsOn(var dependencies) when session.requestsOutstanding > 0 ->
-          provisional.onDependencies(dependencies);
+          provisional.onDependencies(session.peer, dependencies);
       case SyncMessage.RequestDone _ when session.requestsOutstanding > 0 -> {
         session.requestsOutstanding--;
         session.lastResponseAt = now;
@@ -491,9 +491,9 @@ public final class SyncClient {
     lag.onFetched(changeset);
     SyncMessage.State state = session.state;
     if (session.changesets++ == 0 && state != null) {
-      provisional.onSyncBegun(state.state().actors(), session.hasAllDifferences());
+      provisional.onSyncBegun(session.peer, state.state().actors(), session.hasAllDifferences());
     }
-    provisional.onSynced(changeset);
+    provisional.onSynced(session.peer, changeset);
     session.hasRepairedLoss |=
         !(changeset instanceof Changeset.Full full)
             || session.startedAt.unixMillis() - full.timestamp().unixMillis()
@@ -562,7 +562,7 @@ public final class SyncClient {
           session.peer, remote, session.hasAllDifferences(), session.peerCatchingUp);
     }
     if (session.hasAllDifferences()) {
-      provisional.onWholePeerState(remote.actors(), now);
+      provisional.onWholePeerState(session.peer, remote.actors(), now);
     }
     session.state = state;
     if (session.check.mayFindServerStale(session.unchecked())) {

@@ -359,7 +359,7 @@ public final class SyncServer {
               need.actor(), versions.first().value(), versions.last().value());
       if (!needed.isEmpty() && !needed.equals(session.announced)) {
         session.announced = needed;
-        out.accept(new Effect.SendSync(id, new SyncMessage.DependsOn(needed)));
+        out.accept(new Effect.SendSync(id, new SyncMessage.DependsOn(needed.limited(self))));
       }
     }
   }

@@ -8,6 +8,7 @@ import dev.verdigris.model.RangeSet;
 import dev.verdigris.time.Moment;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -29,11 +30,12 @@ public final class ProvisionalVersions {
   private final ActorId self;
   private final VersionVectorView stored;
 
-  /// Unknown only until a peer lists its whole state.
+  /// The provisional versions. While it has holders, every version is provisional.
   private Dependencies awaited = Dependencies.NONE;
 
-  /// Whether all versions are provisional, because `awaited` has been unknown since it was last empty.
-  private boolean includesAll;
+  /// The holders in `awaited` whose whole state is still needed, each with the time since which only other
+  /// peers have been heard, if they have.
+  private final SortedMap<ActorId, @Nullable Moment> unlisted = new TreeMap<>();
 
   /// The awaited versions that have neither arrived nor been offered since `stalledSince`.
   private Dependencies stalled = Dependencies.NONE;
@@ -56,16 +58,14 @@ public final class ProvisionalVersions {
   /// Resumes with the last result of [#takeUnsaved] that the database has stored.
   public void load(Dependencies persisted) {
     saved = persisted;
-    add(persisted.map((actor, versions) -> actor.equals(self) ? RangeSet.EMPTY : versions));
+    awaited = persisted;
+    awaitStatesOf(persisted.holders());
     onVersionsChanged();
   }
 
   /// Returns whether any version from `first` to `last` is provisional. A local one never is.
   public boolean intersects(ActorId actor, long first, long last) {
-    return !actor.equals(self)
-        && (includesAll
-            || awaited.intersects(actor, first, last)
-            || abandoned.intersects(actor, first, last));
+    return !dependenciesOf(actor, first, last).isEmpty();
   }
 
   /// Returns whether this node waits for versions that it can expect to receive.
@@ -75,8 +75,8 @@ public final class ProvisionalVersions {
 
   /// Returns what a peer needs besides this node's stored versions if it receives these from this node.
   public Dependencies dependenciesOf(ActorId actor, long first, long last) {
-    if (includesAll && !actor.equals(self)) {
-      return Dependencies.UNKNOWN;
+    if (actor.equals(self)) {
+      return Dependencies.NONE;
     }
     return (awaited.intersects(actor, first, last) ? awaited : Dependencies.NONE)
         .plus(abandoned.intersects(actor, first, last) ? abandoned : Dependencies.NONE);
@@ -85,80 +85,97 @@ public final class ProvisionalVersions {
   /// Records that a peer with this state has begun to send changesets.
   ///
   /// @param isWhole whether the state includes everything that this node may be missing
-  public void onSyncBegun(SortedMap<ActorId, ActorVersions> peerState, boolean isWhole) {
-    add(isWhole ? missingFrom(peerState) : Dependencies.UNKNOWN);
+  public void onSyncBegun(ActorId peer, SortedMap<ActorId, ActorVersions> state, boolean isWhole) {
+    add(isWhole ? missingFrom(state) : Dependencies.onAllOf(peer), peer);
   }
 
   /// Records further dependencies of the changesets that a peer is about to send.
-  public void onDependencies(Dependencies announced) {
-    add(missing(announced).minus(abandoned));
+  public void onDependencies(ActorId peer, Dependencies announced) {
+    add(missing(announced).minus(abandoned), peer);
   }
 
   /// Records a changeset from sync, before it is queued.
-  public void onSynced(Changeset changeset) {
+  public void onSynced(ActorId peer, Changeset changeset) {
     if (isWaiting()) {
-      add(changeset);
+      unlisted.replace(peer, null);
+      add(changeset, peer);
     }
   }
 
   /// Records a changeset from a broadcast, before it is queued.
   public void onPushed(Changeset.Full chunk) {
     Dependencies needed = chunk.dependencies();
-    if (needed.isEmpty() || stored.get(chunk.actor()).contains(chunk)) {
+    if (needed.isEmpty()
+        || chunk.actor().equals(self)
+        || stored.get(chunk.actor()).contains(chunk)) {
       return;
     }
-    onDependencies(needed);
-    if (!missing(needed).isEmpty() || isAnyProvisional(needed)) {
-      add(chunk);
+    if (!missing(needed).isEmpty() || !needed.minus(awaited).equals(needed)) {
+      onDependencies(chunk.actor(), needed);
+      add(chunk, chunk.actor());
     }
   }
 
-  private boolean isAnyProvisional(Dependencies versions) {
-    return includesAll || !versions.minus(awaited).equals(versions);
-  }
-
-  private void add(Changeset changeset) {
+  private void add(Changeset changeset, ActorId holder) {
     RangeSet versions =
         switch (changeset) {
           case Changeset.Full full -> RangeSet.of(full.version().value(), full.version().value());
           case Changeset.Cleared cleared -> RangeSet.of(cleared.versions());
         };
-    if (!awaited.isUnknown() && !awaited.get(changeset.actor()).containsAll(versions)) {
-      add(missing(Dependencies.of(Map.of(changeset.actor(), versions))));
+    if (awaited.holders().isEmpty() && !awaited.get(changeset.actor()).containsAll(versions)) {
+      add(missing(Dependencies.of(Map.of(changeset.actor(), versions))), holder);
     }
   }
 
-  private void add(Dependencies more) {
-    awaited = awaited.plus(more);
-    includesAll |= awaited.isUnknown();
+  private void add(Dependencies more, ActorId holder) {
+    Dependencies fitting = awaited.plus(more).isTooLarge() ? more.unlisted(holder) : more;
+    awaited = awaited.plus(fitting);
+    awaitStatesOf(fitting.holders());
+  }
+
+  private void awaitStatesOf(Set<ActorId> holders) {
+    holders.forEach(holder -> unlisted.put(holder, null));
+    unlisted.remove(self);
   }
 
   /// Records a peer's state, which shows what can still be obtained.
   ///
-  /// @param peerState may omit the actors of which the peer has nothing that this node is missing
-  public void onWholePeerState(SortedMap<ActorId, ActorVersions> peerState, Moment now) {
+  /// @param state may omit the actors of which the peer has nothing that this node is missing
+  public void onWholePeerState(ActorId peer, SortedMap<ActorId, ActorVersions> state, Moment now) {
     if (now.since(abandonedAt).compareTo(FORGOTTEN_AFTER) >= 0) {
       abandoned = Dependencies.NONE;
     }
-    if (awaited.isUnknown()) {
-      awaited = missingFrom(peerState);
-    } else if (isWaiting()) {
-      abandonUnavailable(peerState, now);
+    if (unlisted.containsKey(peer)) {
+      unlisted.remove(peer);
+      awaited = missing(awaited); // frees space, and changes nothing while there are holders
+      add(missingFrom(state), peer);
+    }
+    unlisted.replaceAll((_, since) -> since == null ? now : since);
+    unlisted.values().removeIf(since -> since != null && isUnavailable(since, now));
+    if (isWaiting()) {
+      abandonUnavailable(state, now);
     }
     onVersionsChanged();
   }
 
-  private void abandonUnavailable(SortedMap<ActorId, ActorVersions> peerState, Moment now) {
-    Dependencies stillStalled = without(missing(stalled), peerState);
+  private static boolean isUnavailable(Moment since, Moment now) {
+    return now.since(since).compareTo(UNAVAILABLE_AFTER) >= 0;
+  }
+
+  private void abandonUnavailable(SortedMap<ActorId, ActorVersions> state, Moment now) {
+    Dependencies stillStalled = without(missing(stalled), state);
     if (stillStalled.isEmpty() || !stillStalled.equals(stalled)) {
-      stalled = stillStalled.isEmpty() ? without(missing(awaited), peerState) : stillStalled;
+      stalled =
+          stillStalled.isEmpty()
+              ? without(missing(Dependencies.of(awaited.versions())), state)
+              : stillStalled;
       stalledSince = now;
-    } else if (now.since(stalledSince).compareTo(UNAVAILABLE_AFTER) >= 0) {
+    } else if (isUnavailable(stalledSince, now)) {
       Dependencies obtainable = missing(awaited).minus(stalled);
       Dependencies ofSameActors =
           stalled.map((actor, _) -> awaited.get(actor).minus(obtainable.get(actor)));
       Dependencies all = abandoned.plus(ofSameActors);
-      abandoned = all.isUnknown() ? ofSameActors : all;
+      abandoned = all.isTooLarge() ? ofSameActors : all;
       abandonedAt = now;
       awaited = awaited.minus(ofSameActors);
       stalled = Dependencies.NONE;
@@ -167,12 +184,11 @@ public final class ProvisionalVersions {
 
   /// Releases the versions whose dependencies are stored. Call it after updating the version vector.
   public void onVersionsChanged() {
-    if (awaited.isUnknown() || !areStored(awaited)) {
+    if (!unlisted.isEmpty() || !areStored(awaited)) {
       return;
     }
     awaited = Dependencies.NONE;
     stalled = Dependencies.NONE;
-    includesAll = false;
     if (!abandoned.isEmpty()) {
       abandoned =
           abandoned.map((actor, versions) -> isStored(actor, versions) ? RangeSet.EMPTY : versions);
@@ -204,9 +220,7 @@ public final class ProvisionalVersions {
   }
 
   private RangeSet missing(ActorId actor, RangeSet versions) {
-    return actor.equals(self)
-        ? RangeSet.EMPTY
-        : versions.minus(stored.get(actor).completeVersions());
+    return versions.minus(stored.get(actor).completeVersions());
   }
 
   private static Dependencies without(
@@ -218,7 +232,7 @@ public final class ProvisionalVersions {
 
   /// Returns what the next batch must store in its transaction, or null if that has not changed.
   public @Nullable Dependencies takeUnsaved() {
-    Dependencies current = includesAll ? Dependencies.UNKNOWN : awaited.plus(abandoned);
+    Dependencies current = awaited.plus(abandoned);
     if (current.equals(saved)) {
       return null;
     }

@@ -5,6 +5,7 @@ import dev.verdigris.model.Dependencies;
 import dev.verdigris.model.MalformedMessageException;
 import dev.verdigris.model.RangeSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /// Encodes and decodes [Dependencies], within a message or for the database.
 public final class DependenciesCodec {
@@ -18,17 +19,18 @@ public final class DependenciesCodec {
     return out.toBytes();
   }
 
-  /// Returns [Dependencies#UNKNOWN] if the bytes are damaged.
+  /// Returns no dependencies if the bytes are damaged, because the stored versions are valid without them.
   public static Dependencies decode(byte[] stored) {
     try {
       return read(new WireReader(stored));
     } catch (MalformedMessageException _) {
-      return Dependencies.UNKNOWN;
+      return Dependencies.NONE;
     }
   }
 
   static void write(WireWriter out, Dependencies dependencies) {
-    out.u8(dependencies.isUnknown() ? 1 : 0);
+    out.varint(dependencies.holders().size());
+    dependencies.holders().forEach(holder -> SwimCodec.writeActor(out, holder));
     out.varint(dependencies.versions().size());
     dependencies
         .versions()
@@ -40,9 +42,12 @@ public final class DependenciesCodec {
   }
 
   static Dependencies read(WireReader in) throws MalformedMessageException {
-    boolean isUnknown = in.u8("dependencies unknown") != 0;
+    var holders = new TreeSet<ActorId>();
+    for (int left = in.count(Dependencies.RANGES_MAX, ActorId.BYTES, "holders"); left > 0; left--) {
+      holders.add(SwimCodec.readActor(in));
+    }
     var versions = new TreeMap<ActorId, RangeSet>();
-    for (int left = in.count(Dependencies.RANGES_MAX, ActorId.BYTES + 1, "actors");
+    for (int left = in.count(WireFormat.ACTORS_PER_STATE_MAX, ActorId.BYTES + 1, "actors");
         left > 0;
         left--) {
       ActorId actor = SwimCodec.readActor(in);
@@ -52,6 +57,6 @@ public final class DependenciesCodec {
       }
       versions.put(actor, ranges);
     }
-    return new Dependencies(versions, isUnknown);
+    return new Dependencies(versions, holders);
   }
 }

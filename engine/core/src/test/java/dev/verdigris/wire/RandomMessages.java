@@ -147,7 +147,7 @@ final class RandomMessages {
       case 18 ->
           new SyncMessage.DependsOn(
               random.nextBoolean()
-                  ? Dependencies.UNKNOWN
+                  ? Dependencies.onAllOf(actor())
                   : Dependencies.of(Map.of(actor(), RangeSet.of(1, counter(1)))));
       case 17 ->
           new SyncMessage.Horizon(

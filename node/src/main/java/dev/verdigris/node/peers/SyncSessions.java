@@ -402,7 +402,7 @@ public final class SyncSessions implements AutoCloseable {
     private void serve(BiStream open, Effect.ServeChanges request)
         throws IOException, InterruptedException {
       if (dependencies == null) {
-        dependencies = new DependencyAnnouncer(request.baseline());
+        dependencies = new DependencyAnnouncer(store.actor(), request.baseline());
       }
       try (FrameCompressor compressor = open.acceptsCompression() ? new FrameCompressor() : null;
           LargeRowLimits.Transfer transfer = largeRows.startSending()) {

@@ -65,8 +65,11 @@ final class LaterWrites {
     nextSeq += seq.value() == nextSeq ? 1 : 0;
   }
 
-  /// Returns the dependencies of the page up to `last`, which are unknown if a row has been pruned.
+  /// Returns the dependencies of the page up to `last`, which cannot be listed if a row has been pruned.
   Dependencies dependenciesUpTo(Seq last) {
-    return new Dependencies(found, nextSeq <= last.value());
+    ActorId self = sites.actor(Sites.OWN);
+    return nextSeq <= last.value()
+        ? Dependencies.onAllOf(self)
+        : Dependencies.of(found).limited(self);
   }
 }
