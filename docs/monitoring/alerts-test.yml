@@ -167,3 +167,16 @@ tests:
         exp_samples:
           - labels: '{alertname="VerdigrisRenewalFails", instance="a"}'
             value: 1
+  - interval: 1m
+    input_series:
+      - series: verdigris_recently_discarded_writes{instance="a", job="v"}
+        values: 0x10 3x60 0x30
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - labels: '{alertname="VerdigrisWritesDiscarded", instance="a"}'
+            value: 1
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 90m
+        exp_samples: []

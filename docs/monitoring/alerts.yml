@@ -205,6 +205,14 @@ groups:
           summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its file descriptor limit"
           description: "At the limit, the node rejects new connections. Raise the service's `LimitNOFILE` or `ulimit -n`."
 
+      - alert: VerdigrisWritesDiscarded
+        expr: verdigris_recently_discarded_writes > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} recorded {{ $value | humanize }} discarded writes in the last hour"
+          description: "Two nodes wrote the same rows concurrently. Without a partition, a client probably alternates between nodes: keep it on one node, or use position tokens. `verdigris db conflicts` lists the values."
+
       - alert: VerdigrisVersionsDiffer
         expr: count(count by (version) (corro_build_info)) > 1
         for: 1d

@@ -58,6 +58,8 @@ public final class Chaos {
   private final Map<ChaosNode, Client> clients = new LinkedHashMap<>();
   private final ReferenceDatabase reference = new ReferenceDatabase();
   private final SerialClient serialClient;
+  private @Nullable TokenClient tokenClient;
+  private long tokenReads;
   private int round;
 
   private Chaos(Settings settings, Path directory, Network network, Consumer<String> progress)
@@ -123,6 +125,10 @@ public final class Chaos {
                 + history.acknowledged()
                 + " acknowledged transactions used the PostgreSQL protocol");
       }
+      if (round > 1 && tokenReads == 0) {
+        throw new ViolationException("no read with a position token succeeded");
+      }
+      progress.accept("checked " + tokenReads + " reads with position tokens");
       return new Result(round, injected, history.acknowledged(), history.failed());
     } finally {
       for (ChaosNode node : nodes) {
@@ -213,6 +219,8 @@ public final class Chaos {
   private void startAllClients() {
     nodes.forEach(this::startClient);
     serialClient.start();
+    tokenClient = new TokenClient(history, round);
+    tokenClient.start(nodes, new Random(settings.seed() + round));
   }
 
   private void startClient(ChaosNode node) {
@@ -231,6 +239,9 @@ public final class Chaos {
       counts.put(client.getKey().name(), client.getValue().stop());
     }
     clients.clear();
+    if (tokenClient != null) {
+      tokenReads += tokenClient.stop();
+    }
     long serialTransactions = serialClient.stop();
     if (!history.violations().isEmpty()) {
       throw new ViolationException(String.join("; ", history.violations()));

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 ///   violate their `CHECK`, `UNIQUE` and foreign key constraints.
 /// - `balance` is never written after the start, and is the target of altered bytes.
 /// - Only the [SerialClient] writes `step`, `project` and `task`.
+/// - Only the [TokenClient] writes `counter`.
 final class ChaosSchema {
   /// The number of rows that the clients compete for in each contended table.
   static final int HOT_ROWS = 12;
@@ -54,7 +55,7 @@ final class ChaosSchema {
 
   static List<Statement> creation() {
     var statements = new ArrayList<Statement>();
-    Stream.of(TABLES, SerialWorkload.TABLES, List.of(SerialClient.STEP_TABLE))
+    Stream.of(TABLES, SerialWorkload.TABLES, List.of(SerialClient.STEP_TABLE, TokenClient.TABLE))
         .flatMap(List::stream)
         .forEach(table -> statements.add(Statement.of("CREATE TABLE " + table)));
     for (int id = 0; id < HOT_ROWS; id++) {

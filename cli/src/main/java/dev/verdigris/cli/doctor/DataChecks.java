@@ -48,6 +48,23 @@ public final class DataChecks {
         : List.of();
   }
 
+  /// Reports writes that have recently lost to concurrent ones.
+  ///
+  /// @param status the response to `"Status"`
+  public static List<Finding> discardedWrites(AdminResponse status) {
+    return status.has("recently_discarded_writes")
+        ? List.of(
+            Finding.notice(
+                Finding.count(
+                        status.number("recently_discarded_writes"), "value was", "values were")
+                    + " discarded in the last hour, because two nodes wrote the same rows"
+                    + " concurrently; unless they were partitioned, a likely cause is a client that"
+                    + " alternates between nodes, as behind a load balancer",
+                "list them with `verdigris db conflicts`; keep each client on one node, or use"
+                    + " position tokens"))
+        : List.of();
+  }
+
   /// Reports a database file that is mostly free space, as after a large deletion.
   ///
   /// @param status the response to `"Status"`

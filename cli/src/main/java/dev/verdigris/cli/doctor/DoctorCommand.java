@@ -167,6 +167,7 @@ public final class DoctorCommand extends CliCommand implements Callable<Integer>
       findings.addAll(UserChecks.examine(send(admin, new UserRequest.ListUsers())));
       AdminResponse status = send(admin, BasicCommand.STATUS).getFirst();
       findings.addAll(DataChecks.conflicts(status));
+      findings.addAll(DataChecks.discardedWrites(status));
       findings.addAll(DataChecks.unusedSpace(status));
       findings.addAll(SetupChecks.localTables(Path.of(status.text("database")), schema));
       findings.addAll(

@@ -1,8 +1,8 @@
 package dev.verdigris.model;
 
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -18,7 +18,7 @@ public record Dependencies(SortedMap<ActorId, RangeSet> versions, SortedSet<Acto
   /// The most ranges that one message lists, and the most holders.
   public static final int RANGES_MAX = 4_096;
 
-  public static final Dependencies NONE = of(Map.of());
+  public static final Dependencies NONE = of(Collections.emptySortedMap());
 
   public Dependencies {
     var listed = new TreeMap<>(versions);
@@ -37,7 +37,7 @@ public record Dependencies(SortedMap<ActorId, RangeSet> versions, SortedSet<Acto
 
   /// Returns dependencies on everything that a member has.
   public static Dependencies onAllOf(ActorId holder) {
-    return new Dependencies(Collections.emptySortedMap(), new TreeSet<>(Set.of(holder)));
+    return new Dependencies(Collections.emptySortedMap(), new TreeSet<>(List.of(holder)));
   }
 
   public boolean isEmpty() {

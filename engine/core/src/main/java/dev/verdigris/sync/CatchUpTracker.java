@@ -47,6 +47,9 @@ public final class CatchUpTracker {
   /// How many contacts must be covered in addition to a caught-up peer's claim, which may be wrong.
   static final int CONFIRMING_CONTACTS = 3;
 
+  /// Long enough for a few rounds of sync.
+  static final Duration OVERWRITES_WAIT_MAX = Duration.ofSeconds(10);
+
   private final ActorId self;
   private final CachedSyncState localState;
   private final ProvisionalVersions provisional;
@@ -354,7 +357,7 @@ public final class CatchUpTracker {
       return false;
     }
     provisionalSince = provisionalSince == null ? now : provisionalSince;
-    return now.since(provisionalSince).compareTo(timeout) < 0;
+    return now.since(provisionalSince).compareTo(OVERWRITES_WAIT_MAX) < 0;
   }
 
   private boolean sufficesAfterTimeout(PeerProgress peer) {

@@ -7,6 +7,7 @@ import dev.verdigris.model.Dependencies;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.time.Moment;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -65,7 +66,8 @@ public final class ProvisionalVersions {
 
   /// Returns whether any version from `first` to `last` is provisional. A local one never is.
   public boolean intersects(ActorId actor, long first, long last) {
-    return !dependenciesOf(actor, first, last).isEmpty();
+    return !actor.equals(self)
+        && (awaited.intersects(actor, first, last) || abandoned.intersects(actor, first, last));
   }
 
   /// Returns whether this node waits for versions that it can expect to receive.
@@ -123,7 +125,7 @@ public final class ProvisionalVersions {
           case Changeset.Cleared cleared -> RangeSet.of(cleared.versions());
         };
     if (awaited.holders().isEmpty() && !awaited.get(changeset.actor()).containsAll(versions)) {
-      add(missing(Dependencies.of(Map.of(changeset.actor(), versions))), holder);
+      add(missing(Dependencies.of(Collections.singletonMap(changeset.actor(), versions))), holder);
     }
   }
 

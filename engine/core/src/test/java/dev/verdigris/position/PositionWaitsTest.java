@@ -8,6 +8,7 @@ import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.ClusterId;
 import dev.verdigris.model.DbVersion;
+import dev.verdigris.model.Dependencies;
 import dev.verdigris.model.Epoch;
 import dev.verdigris.model.MalformedMessageException;
 import dev.verdigris.model.NodeAddress;
@@ -100,6 +101,49 @@ class PositionWaitsTest {
 
     store(WRITER, 1, RangeSet.EMPTY);
     assertThat(sent()).containsExactly(new ProgressBody.Ack(List.of(position)));
+  }
+
+  @Test
+  void provisionalPositionIsNeitherAppliedNorAcknowledged() {
+    var position = new Position(WRITER, EPOCH, 1);
+    provisional.onDependencies(WRITER, Dependencies.of(Map.of(WRITER, RangeSet.of(1, 2))));
+    waits.begin(1, new WaitGoal.Applied(List.of(position)), effects::add);
+    receive(1, new ProgressBody.AckRequest(List.of(position)));
+    learn(new Epoch(WRITER, EPOCH, 1, 2));
+    store(WRITER, 1, RangeSet.EMPTY);
+    assertThat(ended()).isEmpty();
+    assertThat(sent()).isEmpty();
+
+    store(WRITER, 2, RangeSet.EMPTY);
+    assertThat(ended()).hasSize(1);
+    assertThat(sent()).hasSize(1);
+  }
+
+  @Test
+  void hostThatRestartsAsANewActorCountsAsOneReplica() {
+    var position = new Position(SELF.actor(), EPOCH, 1);
+    waits.begin(1, new WaitGoal.Replicated(position, 2), effects::add);
+    var ack = new ProgressBody.Ack(List.of(position));
+    receive(1, ack);
+    waits.onMessage(newActorAt(identity(1)), ack, effects::add);
+    assertThat(ended()).isEmpty();
+
+    receive(2, ack);
+    assertThat(ended()).containsExactly(new Effect.WaitEnded(1, true, 2));
+  }
+
+  @Test
+  void previousActorAtTheOwnAddressIsNotAsked() {
+    members.clear();
+    members.add(newActorAt(SELF));
+    waits.begin(1, new WaitGoal.Replicated(new Position(SELF.actor(), EPOCH, 1), 1), effects::add);
+    tick();
+
+    assertThat(sent()).isEmpty();
+  }
+
+  private static Identity newActorAt(Identity host) {
+    return new Identity(new ActorId(7, 7), host.address(), new Timestamp(2), ClusterId.DEFAULT);
   }
 
   @Test
@@ -201,6 +245,7 @@ class PositionWaitsTest {
 
   private void store(ActorId actor, long head, RangeSet gaps) {
     versions.update(actor, new ActorVersions(new DbVersion(head), gaps, new TreeMap<>()));
+    provisional.onVersionsChanged();
     waits.flush(effects::add);
   }
 

@@ -6,6 +6,7 @@ import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.ClusterId;
 import dev.verdigris.model.DbVersion;
+import dev.verdigris.model.Dependencies;
 import dev.verdigris.model.NodeAddress;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.Timestamp;
@@ -94,6 +95,18 @@ class CatchUpTrackerTest {
     tracker.onState(A.actor(), state(20), null);
     assertThat(isCaughtUpAmong(A)).isFalse();
     apply(10);
+    assertThat(isCaughtUpAmong(A)).isTrue();
+  }
+
+  @Test
+  void waitsForTheVersionsThatOverwroteRowsDuringTheSyncForALimitedTime() {
+    contacts(A);
+    tracker.onState(A.actor(), state(10), null);
+    provisional.onDependencies(A.actor(), Dependencies.of(Map.of(WRITER, RangeSet.of(1, 11))));
+    apply(10);
+    assertThat(isCaughtUpAmong(A)).isFalse();
+
+    now = now.plus(CatchUpTracker.OVERWRITES_WAIT_MAX);
     assertThat(isCaughtUpAmong(A)).isTrue();
   }
 

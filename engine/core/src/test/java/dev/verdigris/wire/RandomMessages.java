@@ -146,9 +146,7 @@ final class RandomMessages {
     return switch (random.nextInt(19)) {
       case 18 ->
           new SyncMessage.DependsOn(
-              random.nextBoolean()
-                  ? Dependencies.onAllOf(actor())
-                  : Dependencies.of(Map.of(actor(), RangeSet.of(1, counter(1)))));
+              random.nextBoolean() ? Dependencies.onAllOf(actor()) : dependencies());
       case 17 ->
           new SyncMessage.Horizon(
               GcHorizon.EMPTY.with(actor(), counter(1)).with(actor(), counter(1)));
@@ -224,6 +222,7 @@ final class RandomMessages {
     long first = random.nextBoolean() ? 0 : counter(0) / 2;
     long last = first + random.nextInt(40);
     long lastSeq = last + random.nextInt(3);
+    CausalContext context = context();
     return new Changeset.Full(
         actor(),
         new DbVersion(counter(1)),
@@ -231,7 +230,12 @@ final class RandomMessages {
         SeqRange.of(first, last),
         new Seq(lastSeq),
         timestamp(),
-        context());
+        context,
+        context == null || random.nextInt(4) > 0 ? Dependencies.NONE : dependencies());
+  }
+
+  private Dependencies dependencies() {
+    return Dependencies.of(Map.of(actor(), RangeSet.of(1, counter(1))));
   }
 
   private CausalContext context() {

@@ -62,4 +62,7 @@ public interface SchemaAdministration {
   List<DiscardedWrite> discardedWrites(int limit, int valueLengthMax);
 
   long discardedWriteCount();
+
+  /// Returns how many writes to users' tables were recorded as discarded in the last hour.
+  long recentDiscardedWriteCount();
 }

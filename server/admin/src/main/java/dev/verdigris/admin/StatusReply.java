@@ -8,12 +8,14 @@ import org.jspecify.annotations.Nullable;
 /// The reply to [BasicCommand#STATUS].
 ///
 /// @param conflicts the number of unresolved conflicts; omitted from the JSON if it is 0
+/// @param recentDiscards the writes that were discarded in the last hour; omitted likewise
 /// @param health the fields of the reply to [BasicCommand#HEALTH], which come last
 public record StatusReply(
     Instance instance,
     Database database,
     long liveQueries,
     long conflicts,
+    long recentDiscards,
     Map<String, @Nullable Object> health) {
   /// The identity and the addresses of the server.
   ///
@@ -53,6 +55,9 @@ public record StatusReply(
     if (conflicts > 0) {
       json.put("conflicts", conflicts);
     }
+    if (recentDiscards > 0) {
+      json.put("recently_discarded_writes", recentDiscards);
+    }
     json.putAll(health);
     return json;
   }
@@ -76,14 +81,15 @@ public record StatusReply(
             JsonFields.number(json, "wal_bytes"));
     long liveQueries = JsonFields.number(json, "live_queries");
     long conflicts = JsonFields.number(json, "conflicts");
+    long recentDiscards = JsonFields.number(json, "recently_discarded_writes");
     // The health fields are all that remain.
     Map<String, @Nullable Object> health = JsonFields.entries(json);
     health
         .keySet()
         .removeAll(
-            new StatusReply(instance, database, liveQueries, conflicts, Map.of())
+            new StatusReply(instance, database, liveQueries, conflicts, recentDiscards, Map.of())
                 .toJson()
                 .keySet());
-    return new StatusReply(instance, database, liveQueries, conflicts, health);
+    return new StatusReply(instance, database, liveQueries, conflicts, recentDiscards, health);
   }
 }

@@ -106,6 +106,7 @@ class AdminProtocolTest {
             new StatusReply.Database("/db", 4096, 1024, 512),
             2,
             3,
+            4,
             Map.of("health", "well"));
     assertThat(StatusReply.fromJson(transmit(status.toJson()))).isEqualTo(status);
     var digest = new DigestReply(5, "aa", "bb");

@@ -52,6 +52,7 @@ record LifecycleOperations(ComponentSet components, Instant started, StopRequest
             store.stats().wal().bytes()),
         node.liveQueries().list().size(),
         store.conflictCount(),
+        store.recentDiscardedWriteCount(),
         health);
   }
 

@@ -167,6 +167,7 @@ class OperationsTest {
         .asString()
         .contains("Discarded (id ", "): a = x'0ada'", "(overwrite with 'ida')");
     assertThat(agent.store().discardedWriteCount()).isEqualTo(1);
+    assertThat(agent.store().recentDiscardedWriteCount()).isEqualTo(1);
   }
 
   @Test

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// @param live all live queries
 /// @param conflicts the number of unresolved constraint conflicts
 /// @param discardedWrites the number of entries in the record of discarded writes
+/// @param recentDiscards how many of those are from the last hour
 /// @param missingMembers the members that are down and have been neither removed nor replaced
 public record MetricsSnapshot(
     ProtocolStats node,
@@ -27,6 +28,7 @@ public record MetricsSnapshot(
     IoStats io,
     long conflicts,
     long discardedWrites,
+    long recentDiscards,
     long missingMembers) {
   public MetricsSnapshot {
     live = List.copyOf(live);

@@ -294,6 +294,10 @@ final class PolledMetrics {
             "verdigris_discarded_writes",
             "Recorded writes that concurrent changes have discarded.",
             MetricsSnapshot::discardedWrites),
+        gauge(
+            "verdigris_recently_discarded_writes",
+            "Writes to users' tables that concurrent changes have discarded in the last hour.",
+            MetricsSnapshot::recentDiscards),
         gauge("corro_db_size", "Size of the database file.", f -> f.io().databaseBytes()),
         gauge(
             "corro_db_freelist_count",

@@ -198,6 +198,15 @@ public final class DiscardLog {
     return exists(sql) ? sql.queryLong("SELECT count(*) FROM " + NAME) : 0;
   }
 
+  /// Counts the entries that were recorded since a time, in Unix milliseconds. Those of the built-in tables
+  /// of service discovery are left out, because their owners write them again.
+  public static long countSince(EngineSql sql, long unixMillis) {
+    String query =
+        "SELECT count(*) FROM %s WHERE recorded_at >= %s AND table_name NOT GLOB 'discovery_*'"
+            .formatted(NAME, TIME.formatted(1));
+    return exists(sql) ? sql.query(query, unixMillis).number() : 0;
+  }
+
   /// Reads the newest entries first, on any connection.
   ///
   /// @param row limits the result to one row of a table, unless it is null

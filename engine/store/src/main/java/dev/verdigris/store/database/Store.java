@@ -84,6 +84,7 @@ import dev.verdigris.verify.VerifyResponse;
 import dev.verdigris.versionvector.VersionVector;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -511,6 +512,12 @@ public final class Store
   @Override
   public List<DiscardedWrite> discardedWrites(int limit, int valueLengthMax) {
     return reads.readInternal(reader -> DiscardLog.read(reader.sql(), null, limit, valueLengthMax));
+  }
+
+  @Override
+  public long recentDiscardedWriteCount() {
+    long since = Instant.now().minus(Duration.ofHours(1)).toEpochMilli();
+    return reads.readInternal(reader -> DiscardLog.countSince(reader.sql(), since));
   }
 
   @Override

@@ -6,7 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
+import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
+import dev.verdigris.model.Dependencies;
+import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.VersionRange;
 import dev.verdigris.protocol.Need;
 import dev.verdigris.sqlite.Connection;
@@ -26,6 +29,8 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -169,6 +174,26 @@ class GroupCommitTest {
 
     assertThat(published).isEqualTo(LongStream.rangeClosed(1, 201).boxed().toList());
     assertVersionVectorHead(201);
+  }
+
+  @Test
+  void overwrittenVersionIsBroadcastWithItsDependencyUntilItIsPruned() {
+    var first = enqueue("INSERT INTO t VALUES (1, 1), (2, 2), (3, 3)");
+    enqueue("DELETE FROM t WHERE id < 3");
+    runAll();
+    Commit commit = Objects.requireNonNull(first.await().commit());
+
+    assertThat(readForBroadcast(commit).dependencies())
+        .isEqualTo(Dependencies.of(Map.of(replica.actor(), RangeSet.of(2, 2))));
+
+    replica.pruneLog();
+    assertThat(readForBroadcast(commit).isFitForBroadcast()).isFalse();
+  }
+
+  private Changeset.Full readForBroadcast(Commit commit) {
+    var chunks = new ArrayList<Changeset>();
+    replica.readForBroadcast(commit.version(), commit.earlierVersions(), chunks::add);
+    return (Changeset.Full) chunks.getFirst();
   }
 
   @Test

@@ -27,12 +27,14 @@ final class MetricsCollector implements MetricsSnapshot.Source {
 
   private final Sampler<Long> conflicts;
   private final Sampler<Long> discardedWrites;
+  private final Sampler<Long> recentDiscards;
 
   MetricsCollector(NodeContext node) {
     this.node = node;
     freePages = new Sampler<>(() -> node.store().freePages().count(), 0L);
     conflicts = new Sampler<>(() -> node.store().conflictCount(), 0L);
     discardedWrites = new Sampler<>(() -> node.store().discardedWriteCount(), 0L);
+    recentDiscards = new Sampler<>(() -> node.store().recentDiscardedWriteCount(), 0L);
   }
 
   /// Opens the Prometheus endpoint.
@@ -57,6 +59,7 @@ final class MetricsCollector implements MetricsSnapshot.Source {
           ioStats(),
           conflicts.get(),
           discardedWrites.get(),
+          recentDiscards.get(),
           sample.missingMembers());
     } catch (NodeStoppingException _) {
       return null;

@@ -1,0 +1,191 @@
+package dev.verdigris.versionvector;
+
+import static dev.verdigris.versionvector.ProvisionalVersions.FORGOTTEN_AFTER;
+import static dev.verdigris.versionvector.ProvisionalVersions.UNAVAILABLE_AFTER;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.verdigris.model.ActorId;
+import dev.verdigris.model.ActorVersions;
+import dev.verdigris.model.CausalContext;
+import dev.verdigris.model.Changeset;
+import dev.verdigris.model.DbVersion;
+import dev.verdigris.model.Dependencies;
+import dev.verdigris.model.RangeSet;
+import dev.verdigris.model.Seq;
+import dev.verdigris.model.SeqRange;
+import dev.verdigris.model.Timestamp;
+import dev.verdigris.time.Moment;
+import dev.verdigris.wire.DependenciesCodec;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+/// Node `SELF` syncs from `B`, which has three versions of `A` and two of its own.
+class ProvisionalVersionsTest {
+  private static final ActorId SELF = new ActorId(0, 1);
+  private static final ActorId A = new ActorId(0, 2);
+  private static final ActorId B = new ActorId(0, 3);
+
+  private final VersionVectorView stored = new VersionVectorView(new TreeMap<>());
+  private ProvisionalVersions provisional = new ProvisionalVersions(SELF, stored);
+  private Moment now = Moment.START;
+
+  @Test
+  void syncedVersionIsProvisionalUntilThePeersOtherVersionsAreStored() {
+    store(A, 1);
+    provisional.onSyncBegun(B, state(3, 2), true);
+    store(A, 3);
+    assertThat(provisional.intersects(A, 1, 1)).as("stored before the sync").isFalse();
+    assertThat(provisional.intersects(A, 1, 2)).isTrue();
+
+    store(B, 2);
+    assertThat(provisional.intersects(A, 1, 3)).isFalse();
+  }
+
+  @Test
+  void versionThatThePeerStoresDuringTheSyncIsAwaitedToo() {
+    provisional.onSyncBegun(B, state(3, 2), true);
+    provisional.onDependencies(B, versionOf(B, 3));
+    store(A, 3);
+    store(B, 2);
+    assertThat(provisional.intersects(A, 1, 3)).isTrue();
+
+    store(B, 3);
+    assertThat(provisional.intersects(A, 1, 3)).isFalse();
+  }
+
+  @Test
+  void provisionalVersionPassesItsDependenciesToAPeer() {
+    syncWithoutTheLastVersionOfB();
+
+    assertThat(provisional.dependenciesOf(A, 3, 3).get(B).contains(2)).isTrue();
+    assertThat(provisional.dependenciesOf(SELF, 1, 3).isEmpty()).isTrue();
+  }
+
+  @Test
+  void restartKeepsTheProvisionalVersionsAlsoAfterAFailedBatch() {
+    syncWithoutTheLastVersionOfB();
+    assertThat(provisional.takeUnsaved()).isNotNull();
+    assertThat(provisional.takeUnsaved()).isNull();
+    provisional.onBatchFailed();
+    byte[] saved = DependenciesCodec.encode(requireNonNull(provisional.takeUnsaved()));
+
+    provisional = new ProvisionalVersions(SELF, stored);
+    provisional.load(DependenciesCodec.decode(saved));
+    assertThat(provisional.intersects(A, 1, 3)).isTrue();
+
+    store(B, 2);
+    assertThat(provisional.takeUnsaved()).isEqualTo(Dependencies.NONE);
+  }
+
+  @Test
+  void broadcastChunkIsProvisionalOnlyIfADependencyIsMissing() {
+    store(B, 1);
+    provisional.onPushed(chunkOfA(1, versionOf(B, 1)));
+    assertThat(provisional.isWaiting()).isFalse();
+
+    provisional.onPushed(chunkOfA(2, versionOf(B, 2)));
+    store(A, 2);
+    assertThat(provisional.intersects(A, 2, 2)).isTrue();
+    store(B, 2);
+    assertThat(provisional.intersects(A, 2, 2)).isFalse();
+  }
+
+  @Test
+  void lostVersionBlocksOtherWritersForAMinuteAndItsOwnForAnHour() {
+    syncWithoutTheLastVersionOfB();
+    hearFrom(A, state(3, 1), Duration.ofDays(1));
+    assertThat(provisional.intersects(A, 1, 3)).as("time in isolation does not count").isTrue();
+
+    hearFrom(A, state(3, 1), UNAVAILABLE_AFTER);
+    assertThat(provisional.intersects(A, 1, 3)).isFalse();
+    assertThat(provisional.intersects(B, 1, 1)).isTrue();
+    provisional.onDependencies(A, versionOf(B, 2));
+    assertThat(provisional.isWaiting()).as("a peer cannot restart the wait").isFalse();
+
+    hearFrom(A, state(3, 1), FORGOTTEN_AFTER);
+    assertThat(provisional.intersects(B, 1, 1)).isFalse();
+  }
+
+  @Test
+  void versionThatSomePeerOffersIsAwaitedIndefinitely() {
+    syncWithoutTheLastVersionOfB();
+    for (int round = 0; round < 5; round++) {
+      hearFrom(A, state(3, 1), UNAVAILABLE_AFTER.dividedBy(2));
+      hearFrom(B, state(3, 2), UNAVAILABLE_AFTER.dividedBy(2));
+    }
+
+    assertThat(provisional.intersects(A, 1, 3)).isTrue();
+  }
+
+  @Test
+  void partialStateMakesAllProvisionalUntilThatPeerListsEverything() {
+    store(A, 3);
+    provisional.onSyncBegun(B, state(3, 0), false);
+    hearFrom(A, state(3, 0), Duration.ZERO);
+    assertThat(provisional.intersects(A, 1, 1)).isTrue();
+
+    hearFrom(B, state(3, 2), Duration.ZERO);
+    assertThat(provisional.intersects(A, 1, 1)).isTrue();
+    store(B, 2);
+    assertThat(provisional.intersects(A, 1, 1)).isFalse();
+  }
+
+  @Test
+  void stateWithTooManyActorsIsRememberedByItsPeerWhichMayDisappear() {
+    var large = new TreeMap<ActorId, ActorVersions>();
+    for (int i = 0; i <= Dependencies.RANGES_MAX; i++) {
+      large.put(new ActorId(1, i), upTo(1));
+    }
+    provisional.onSyncBegun(B, large, true);
+    assertThat(provisional.takeUnsaved()).isEqualTo(Dependencies.onAllOf(B));
+
+    hearFrom(A, state(0, 0), Duration.ZERO);
+    hearFrom(A, state(0, 0), UNAVAILABLE_AFTER);
+    assertThat(provisional.isWaiting()).isFalse();
+  }
+
+  private void syncWithoutTheLastVersionOfB() {
+    provisional.onSyncBegun(B, state(3, 2), true);
+    store(A, 3);
+    store(B, 1);
+  }
+
+  private void hearFrom(ActorId peer, SortedMap<ActorId, ActorVersions> state, Duration after) {
+    now = now.plus(after);
+    provisional.onWholePeerState(peer, state, now);
+  }
+
+  private void store(ActorId actor, long head) {
+    stored.update(actor, upTo(head));
+    provisional.onVersionsChanged();
+  }
+
+  private static SortedMap<ActorId, ActorVersions> state(long headOfA, long headOfB) {
+    return new TreeMap<>(Map.of(A, upTo(headOfA), B, upTo(headOfB)));
+  }
+
+  private static ActorVersions upTo(long head) {
+    return new ActorVersions(new DbVersion(head), RangeSet.EMPTY, new TreeMap<>());
+  }
+
+  private static Dependencies versionOf(ActorId actor, long version) {
+    return Dependencies.of(Map.of(actor, RangeSet.of(version, version)));
+  }
+
+  private static Changeset.Full chunkOfA(long version, Dependencies dependencies) {
+    return new Changeset.Full(
+        A,
+        new DbVersion(version),
+        List.of(),
+        SeqRange.of(0, 0),
+        new Seq(0),
+        Timestamp.ZERO,
+        CausalContext.EMPTY,
+        dependencies);
+  }
+}
