@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -105,6 +106,8 @@ class GrantsTest {
           false | true  | SELECT * FROM joined
           false | false | WITH helper AS (SELECT * FROM hidden) SELECT * FROM helper
           false | false | SELECT * FROM verdigris_conflicts
+          false | true  | SELECT name FROM verdigris_hosts
+          false | true  | SELECT count(*) FROM mine JOIN Verdigris_Hosts ON name = a
           true  | true  | SELECT * FROM verdigris_discarded_writes WHERE table_name = 'shown'
           true  | false | SELECT value FROM verdigris_discarded_writes WHERE id > 1 AND table_name = 'mine'
           true  | true  | SELECT * FROM verdigris_discarded_writes WHERE table_name = 'shown' AND cause IN ('drop')
@@ -195,6 +198,33 @@ class GrantsTest {
   void restrictedUserReadsCatalogs() throws SQLException {
     try (var tables = app.getMetaData().getColumns(null, null, "mine", "a")) {
       assertThat(tables.next()).isTrue();
+    }
+  }
+
+  @Test
+  void grantForTheViewOfHostsAllowsAJoinWithIt() throws Exception {
+    node.addUser("proxy", "read", List.of("shown", "verdigris_hosts"), null);
+    String sql = "SELECT id FROM shown JOIN verdigris_hosts h ON h.name = a WHERE h.routable";
+
+    assertThat(node.status("POST", "/v1/queries", "proxy", json(sql))).isEqualTo(200);
+    assertThat(node.status("POST", "/v1/subscriptions", "proxy", json(sql))).isEqualTo(200);
+  }
+
+  @Test
+  void postgresClientReadsTheViewOfHostsButDoesNotFindItInTheCatalogs() throws SQLException {
+    try (Connection admin = node.logIn(ADMIN, ADMIN);
+        var views = admin.getMetaData().getTables(null, null, "%", new String[] {"VIEW"});
+        var statement = admin.createStatement();
+        var hosts =
+            statement.executeQuery("SELECT state FROM verdigris_hosts WHERE routable = 1")) {
+      var names = new ArrayList<String>();
+      while (views.next()) {
+        names.add(views.getString("TABLE_NAME"));
+      }
+
+      assertThat(names).contains("of_shown").doesNotContain("verdigris_hosts");
+      assertThat(hosts.next()).isTrue();
+      assertThat(hosts.getString(1)).isEqualTo("alive");
     }
   }
 

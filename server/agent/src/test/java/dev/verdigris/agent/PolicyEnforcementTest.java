@@ -236,6 +236,17 @@ class PolicyEnforcementTest {
   }
 
   @Test
+  void viewOfHostsNeedsAPolicyThatReadsAllNodes() throws Exception {
+    String sql = "SELECT name FROM verdigris_hosts";
+    node.addUser("router", "read", null, null);
+
+    setPolicy("router", "node_prefix read web");
+    assertThat(query("router", sql)).isEqualTo(403);
+    setPolicy("router", "node_prefix read ");
+    assertThat(query("router", sql)).isEqualTo(200);
+  }
+
+  @Test
   void liveQueryEndsWhenItsUserGetsAPolicy() throws Exception {
     node.addUser("subscriber", "read", null, null);
     try (InputStream events =

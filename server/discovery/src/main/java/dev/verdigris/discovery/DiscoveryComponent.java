@@ -318,7 +318,7 @@ final class DiscoveryComponent implements Component<DiscoveryConfig> {
                 () -> registry.health().failures().unsupervisedInstances()),
             Metric.counter(
                 "verdigris_discovery_peer_probes_total",
-                "Port tests and checks that this node has run on the instances of other nodes.",
+                "Port tests and checks that this node has run on other hosts and their instances.",
                 registry.health()::probes),
             Metric.counter(
                 "verdigris_discovery_health_packets_dropped_total",
