@@ -1,7 +1,10 @@
 package dev.verdigris.sim;
 
 import dev.verdigris.discovery.definition.Definitions;
+import dev.verdigris.healthprotocol.HealthEntry;
 import dev.verdigris.healthprotocol.HealthPacket;
+import dev.verdigris.healthprotocol.InstanceDirectory;
+import dev.verdigris.model.ActorId;
 import dev.verdigris.model.MalformedMessageException;
 import dev.verdigris.model.NodeAddress;
 import dev.verdigris.protocol.Effect;
@@ -21,9 +24,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.logging.Level;
 import java.util.logging.Logger;
@@ -80,6 +85,9 @@ final class DiscoveryCluster implements SimObserver, BugInjection, AutoCloseable
   int cutChanges;
 
   long datagrams;
+
+  /// The nodes that report nothing on hosts, like those of release 0.6.0.
+  final Set<ActorId> oldProbers = new HashSet<>();
 
   /// Null unless connections are modelled and traffic is counted.
   @Nullable DiscoveryTraffic traffic;
@@ -369,7 +377,8 @@ final class DiscoveryCluster implements SimObserver, BugInjection, AutoCloseable
         && random.nextDouble() >= (1 - from.loss) * (1 - to.loss);
   }
 
-  void sendHealth(DiscoveryHost from, NodeAddress address, HealthPacket packet) {
+  void sendHealth(DiscoveryHost from, NodeAddress address, HealthPacket original) {
+    HealthPacket packet = withoutFindingsOfOldProbers(original);
     if (faultNetwork != null) {
       DiscoveryHost to = hostAt(address);
       faultNetwork.send(
@@ -386,6 +395,25 @@ final class DiscoveryCluster implements SimObserver, BugInjection, AutoCloseable
     } else {
       traffic.whenConnected(from, hostAt(address), () -> transmit(from, address, packet));
     }
+  }
+
+  /// A log may have gaps, so leaving out entries looks like a prober that has never made them.
+  private HealthPacket withoutFindingsOfOldProbers(HealthPacket packet) {
+    if (oldProbers.isEmpty()
+        || !(packet.body() instanceof HealthPacket.Updates(var deltas, var until))) {
+      return packet;
+    }
+    var kept = new ArrayList<HealthPacket.Delta>();
+    for (HealthPacket.Delta delta : deltas) {
+      var entries = new ArrayList<>(delta.entries());
+      entries.removeIf(
+          each ->
+              oldProbers.contains(delta.head().source())
+                  && each.entry() instanceof HealthEntry.Observation seen
+                  && seen.instance().equals(InstanceDirectory.HOST));
+      kept.add(new HealthPacket.Delta(delta.head(), delta.after(), delta.through(), entries));
+    }
+    return new HealthPacket(packet.sender(), packet.to(), new HealthPacket.Updates(kept, until));
   }
 
   DiscoveryHost hostAt(NodeAddress address) {

@@ -48,9 +48,6 @@ final class DiscoveryHost {
   /// Whether its agent serves the rows of [DiscoveryAgent#MACHINES] from its next start.
   boolean hasSqlServices;
 
-  /// False for a prober of release 0.6.0, which reports nothing on hosts.
-  boolean testsHosts = true;
-
   boolean isInMaintenance;
 
   /// Whether a request to change [#isInMaintenance] is in progress.

@@ -99,9 +99,7 @@ final class DiscoveryProbes implements Probes {
 
   @Override
   public void testHost(NodeAddress gossip, Consumer<Boolean> onResult) {
-    if (!host.testsHosts) {
-      return;
-    }
+
     connections++;
     cluster.thresholds.onPortTest(host, cluster.now());
     DiscoveryHost other = cluster.hostAt(gossip);

@@ -190,10 +190,16 @@ final class DiscoveryRun {
             + ", and has unhealthy "
             + unhealthy;
       }
-      List<?> alive =
-          host.machine.store.query("SELECT name FROM " + SqlNames.HOSTS + " WHERE state = 'alive'");
-      if (alive.size() != cluster.hosts.size()
-          || agent.registry.hosts().all().size() != alive.size()) {
+      List<String> rows =
+          host
+              .machine
+              .store
+              .query("SELECT name || ' ' || state FROM " + SqlNames.HOSTS + " ORDER BY name")
+              .stream()
+              .map(row -> row.getFirst())
+              .toList();
+      if (!rows.equals(
+          cluster.hosts.stream().map(each -> each.name + " alive").sorted().toList())) {
         return "the view of " + host + " has " + agent.registry.hosts().all().values();
       }
       if (!agent.registry.problems().isEmpty()) {

@@ -51,7 +51,9 @@ class HostViewScenarioTest {
   @ValueSource(booleans = {true, false})
   void crashedAgentKeepsItsHostForTheStatedTimeWhateverTheReleaseOfItsProbers(boolean areCurrent) {
     start(true);
-    ring.subList(1, 4).forEach(prober -> prober.testsHosts = areCurrent);
+    if (!areCurrent) {
+      ring.subList(1, 4).forEach(prober -> cluster.oldProbers.add(prober.machine.actor));
+    }
 
     cluster.crash(owner);
 

@@ -21,8 +21,8 @@ import java.util.function.Consumer;
 /// 2. this node's own tests, which are slower and are never announced;
 /// 3. for an instance, the evidence on its host.
 final class FallbackProber {
-  /// How long after the start of an outage the probers have to report on a host. Their finding must arrive, or
-  /// this node's test succeed, before the owner can be declared down.
+  /// How long after the start of an outage the probers have to announce that they test a host. This node's own test
+  /// must succeed before the owner can be declared down.
   private static final Duration HOST_WAIT = Duration.ofMillis(375);
 
   /// The same for an instance, which its host backs meanwhile. Probers need that long to detect a hang.
@@ -65,7 +65,7 @@ final class FallbackProber {
     for (String id : outage.kept.keySet()) {
       if (!outage.since.plus(id.equals(HOST) ? HOST_WAIT : INSTANCE_WAIT).isAfter(now)
           && directory.followsHost(owner, id)
-          && !isReported(owner, id, probers)) {
+          && !isReported(owner, id, probers, id.equals(HOST))) {
         found.add(id);
       }
     }
@@ -97,7 +97,7 @@ final class FallbackProber {
   /// @param otherwise the result if nothing has been found
   Evidence evidenceOn(
       ActorId owner, String instance, List<ActorId> probers, Evidence otherwise, Moment now) {
-    if (isReported(owner, instance, probers)) {
+    if (isReported(owner, instance, probers, false)) {
       return Evidence.of(owner, instance, probers, ring, gossip, now);
     }
     return switch (tests.findingOn(owner, instance)) {
@@ -109,11 +109,13 @@ final class FallbackProber {
     };
   }
 
-  private boolean isReported(ActorId owner, String instance, List<ActorId> probers) {
+  /// @param includesPending whether an entry without a result counts, with which a prober begins to test a host
+  private boolean isReported(
+      ActorId owner, String instance, List<ActorId> probers, boolean includesPending) {
     for (ActorId prober : probers) {
       HealthLog log = gossip.logOf(prober);
       HealthEntry.Observation seen = log == null ? null : log.observation(owner, instance);
-      if (seen != null && seen.finding() != Finding.WITHDRAWN) {
+      if (seen != null && (includesPending || seen.finding() != Finding.WITHDRAWN)) {
         return true;
       }
     }

@@ -190,8 +190,12 @@ final class PeerProber {
     duty.unansweredPings = assignment.suspect() == null ? 0 : duty.unansweredPings;
     for (String instance : probed) {
       if (!duty.targets.containsKey(instance) && targetCount < TARGETS_MAX) {
-        duty.targets.put(instance, new Target(duty, instance, plans.apply(owner, instance), now));
+        var target = new Target(duty, instance, plans.apply(owner, instance), now);
+        duty.targets.put(instance, target);
         targetCount++;
+        if (instance.equals(InstanceDirectory.HOST)) {
+          announce(target, Finding.WITHDRAWN, now); // keeps other nodes from testing it too
+        }
       }
     }
     for (var all = duty.targets.values().iterator(); all.hasNext(); ) {
