@@ -18,6 +18,7 @@ final class SchemaNames {
       "name NOT LIKE '%\\_\\_vg\\_%' ESCAPE '\\'"
           + " AND name NOT LIKE '\\_\\_corro\\_%' ESCAPE '\\'"
           + " AND name <> 'verdigris_discarded_writes'"
+          + " AND NOT (name = 'verdigris_hosts' AND type = 'view')"
           + " AND name NOT LIKE 'crsql\\_%' ESCAPE '\\'"
           + " AND name NOT LIKE 'sqlite\\_%' ESCAPE '\\'";
 
