@@ -90,6 +90,11 @@ final class Outage {
     return downAt != null && !downAt.isAfter(now);
   }
 
+  /// Returns whether the outage has lasted for longer than peers keep an instance.
+  boolean isExpired(Duration unsupervisedMax, Moment now) {
+    return !since.plus(unsupervisedMax).isAfter(now);
+  }
+
   /// Returns whether an open port may still stand in for the checks of an instance.
   ///
   /// @param restart the deadlines of an announced restart, by the keys of [HealthEntry.Restart]

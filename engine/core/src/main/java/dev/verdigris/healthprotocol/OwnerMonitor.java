@@ -8,7 +8,6 @@ import dev.verdigris.collect.SmallCollections;
 import dev.verdigris.healthprotocol.HealthEntry.Presence;
 import dev.verdigris.healthprotocol.OwnerStatus.Agent;
 import dev.verdigris.healthprotocol.OwnerStatus.Verdict;
-import dev.verdigris.healthprotocol.PeerProber.Supervision;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.NodeAddress;
 import dev.verdigris.protocol.Event;
@@ -65,45 +64,13 @@ final class OwnerMonitor implements Sweep.Owners {
   /// How long such a request keeps its instance out after the outage, while the owner learns of it.
   private static final Duration OBEY_WAIT = Duration.ofSeconds(5);
 
-  /// What this node knows about one member or owner, which may be this node itself. Its
-  /// collections are [allocated on demand][SmallCollections].
-  private static final class Owner {
-    final ActorId actor;
-
-    /// The instances that ask for probes from outside, and fail them.
-    Set<String> unreachable = Collections.emptySet();
-
-    /// The deadlines of an announced restart. During an outage, they outlive the log that had them.
-    Map<String, Moment> restart = Collections.emptyMap();
-
-    /// The instances that another node has asked this owner to deregister, with the time of receipt.
-    Map<String, Moment> deregistering = Collections.emptyMap();
-
-    /// Null until the membership reports it.
-    @Nullable Identity identity;
-
-    @Nullable Outage outage;
-    boolean isSuspected;
-    boolean hasAnnounced;
-    boolean hasLeft;
-    OwnerStatus status = OwnerStatus.UP;
-
-    Owner(ActorId actor, Moment now) {
-      this.actor = actor;
-      outage = Outage.unwitnessed(now);
-    }
-
-    boolean isOnLoopback() {
-      return identity != null && identity.address().isLoopback();
-    }
-  }
-
   private final ActorId self;
   private final Ring ring;
   private final Gossip gossip;
   private final PeerProber prober;
   private final LocalProber localProber;
   private final FallbackProber fallback;
+  private final ProbeAssigner assigner;
   private final Sweep sweep;
   private final SweepTrigger trigger;
   private final InstanceDirectory directory;
@@ -144,6 +111,7 @@ final class OwnerMonitor implements Sweep.Owners {
     this.directory = directory;
     this.settings = settings;
     this.out = out;
+    assigner = new ProbeAssigner(self, prober, fallback, directory);
   }
 
   void configure(HealthProtocol.Settings next) {
@@ -357,9 +325,7 @@ final class OwnerMonitor implements Sweep.Owners {
 
   boolean isProbeable(ActorId actor, String instance) {
     Owner owner = owners.get(actor);
-    return HealthEntry.canCarry(instance)
-        && (!instance.equals(HOST) || (owner != null && owner.identity != null))
-        && directory.isProbeable(actor, instance, owner != null && owner.isOnLoopback());
+    return assigner.isProbeable(owner == null ? new Owner(actor, Moment.START) : owner, instance);
   }
 
   /// Requires that the owner's host [is probeable][#isProbeable].
@@ -470,7 +436,7 @@ final class OwnerMonitor implements Sweep.Owners {
       judgeUnsupervised(owner, outage, probers, verdicts, now);
     }
     judgeRemotelyProbed(owner, remote, probers, verdicts, now);
-    assignProbes(owner, remote, probers, isDown, now);
+    assigner.assign(owner, remote, probers, isDown, settings.unsupervisedMax(), now);
     judgeFromHere(owner, isDown, verdicts, now);
     applySweep(owner, isDown, verdicts, now);
     setMember(remotelyProbed, owner.actor, !remote.isEmpty());
@@ -497,56 +463,6 @@ final class OwnerMonitor implements Sweep.Owners {
         outdated.add(actor);
       }
     }
-  }
-
-  private void assignProbes(
-      Owner owner, Set<String> remote, List<ActorId> probers, boolean isDown, Moment now) {
-    Outage outage = owner.outage;
-    boolean isProber = probers.contains(self);
-    var assignment =
-        new PeerProber.Assignment(
-            isProber ? instancesToProbe(owner, remote, isDown) : Collections.emptySet(),
-            isProber && outage != null && !outage.isEnding && !isExpired(outage, now)
-                ? outage.dropped
-                : Collections.emptySet(),
-            owner.isSuspected && owner.hasAnnounced && !isDown ? owner.identity : null,
-            supervisionOf(owner, isDown, now),
-            id -> outage == null || outage.acceptsOpenPort(id, owner.restart, now),
-            owner.isOnLoopback());
-    prober.assign(owner.actor, assignment, now);
-
-    Set<String> unreported =
-        isProber || outage == null || owner.actor.equals(self)
-            ? Collections.emptySet()
-            : fallback.unreported(owner.actor, outage, probers, now);
-    unreported.removeIf(id -> !isProbeable(owner.actor, id));
-    fallback.assign(owner.actor, unreported, assignment, now);
-  }
-
-  private Set<String> instancesToProbe(Owner owner, Set<String> remote, boolean isDown) {
-    Outage outage = owner.outage;
-    var probed = new LinkedHashSet<String>();
-    if (outage != null && !settings.unsupervisedMax().isZero()) {
-      probed.addAll(outage.kept.keySet());
-      probed.removeIf(id -> !directory.mayOutliveOwner(owner.actor, id));
-    }
-    for (String id : remote) {
-      if (outage == null || !(isDown || outage.dropped.contains(id))) {
-        probed.add(id);
-      }
-    }
-    probed.removeIf(id -> !isProbeable(owner.actor, id));
-    return probed;
-  }
-
-  private static Supervision supervisionOf(Owner owner, boolean isDown, Moment now) {
-    Outage outage = owner.outage;
-    if (outage == null || outage.isEnding) {
-      return Supervision.ACTIVE;
-    } else if (owner.restart.containsKey("") && outage.acceptsOpenPort("", owner.restart, now)) {
-      return Supervision.RESTARTING;
-    }
-    return isDown && outage.returnedAt == null ? Supervision.DOWN : Supervision.IN_DOUBT;
   }
 
   /// Leaves out the instances that would be returned, but that this node cannot connect to.
@@ -651,10 +567,6 @@ final class OwnerMonitor implements Sweep.Owners {
     var _ = isMember ? set.add(actor) : set.remove(actor);
   }
 
-  private boolean isExpired(Outage outage, Moment now) {
-    return !outage.since.plus(settings.unsupervisedMax()).isAfter(now);
-  }
-
   /// A refuted suspicion ends an outage at once. A new generation may be a restart, which has made
   /// the owner's earlier results obsolete, so its log must first say what it has checked. An owner that
   /// rejoins while it shuts down runs no more checks.
@@ -755,7 +667,7 @@ final class OwnerMonitor implements Sweep.Owners {
       }
       boolean mayOutliveOwner =
           isSelf
-              || (!isExpired(outage, now)
+              || (!outage.isExpired(settings.unsupervisedMax(), now)
                   && directory.mayOutliveOwner(actor, id)
                   && (evidence == Evidence.CONFIRMED || followsHost || isProbeable(actor, id)));
       if (isCutOff && isDown && !(outage.isWitnessed && probers.contains(self))) {
