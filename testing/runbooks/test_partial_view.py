@@ -9,6 +9,7 @@ from typing import Any
 import pytest
 
 from harness.cluster import SERVICE, Cluster, join_token
+from harness.host import Host
 from harness.waiting import await_equal, await_true
 
 
@@ -53,12 +54,12 @@ def consul() -> Iterator[EmptyConsul]:
 
 @pytest.mark.slow
 def test_publisher_with_a_full_disk_stops_publishing(cluster: Cluster, consul: EmptyConsul) -> None:
-    publisher, other = cluster.create("publisher", "other")
-    publisher.stop()
-    with publisher.config.open("a") as file:
-        file.write('\n[consul]\nmigration = "publish"\nnode = "publisher"\n')
-        file.write(f'[consul.client]\naddress = "127.0.0.1:{consul.server_port}"\n')
-    publisher.start()
+    def publish(host: Host) -> None:
+        if host.name == "publisher":
+            host.settings["consul.migration"] = "publish"
+            host.settings["consul.client.address"] = f"127.0.0.1:{consul.server_port}"
+
+    publisher, other = cluster.create("publisher", "other", prepare=publish)
     await_true("the first round", consul.has_publisher)
 
     publisher.set_disk_full(True)
