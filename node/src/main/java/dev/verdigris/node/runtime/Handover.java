@@ -44,14 +44,16 @@ final class Handover {
       if (unconfirmed.isEmpty() || awaitPeer(unconfirmed, head, deadline)) {
         return null;
       }
-      return report(node.inspect(machine -> atRisk(machine, head)));
+      boolean isStandalone =
+          node.inspect(machine -> machine.peers().isEmpty() && !machine.isIsolated());
+      return isStandalone ? null : report(node.inspect(machine -> unconfirmed(machine, head)));
     } catch (NodeStoppingException _) {
       return null; // The event loop has failed, and the node reports that.
     }
   }
 
   private List<Position> unconfirmedPositions(NodeStateMachine machine, DbVersion head) {
-    RangeSet unconfirmed = machine.confirmedVersions().unconfirmed(head);
+    RangeSet unconfirmed = unconfirmed(machine, head);
     var positions = new ArrayList<Position>();
     for (Epoch epoch : machine.forks().epochs(node.actor())) {
       long last = Math.min(epoch.last(), head.value());
@@ -90,10 +92,8 @@ final class Handover {
   }
 
   /// A node that has met no peer cannot judge the writes of earlier runs, which have reported their own.
-  private RangeSet atRisk(NodeStateMachine machine, DbVersion head) {
-    if (machine.peers().isEmpty() && !machine.isIsolated()) {
-      return RangeSet.EMPTY; // The node is not part of a cluster.
-    }
+  /// Its members are then those of the last run, and it would wait for them even if all have stopped.
+  private RangeSet unconfirmed(NodeStateMachine machine, DbVersion head) {
     RangeSet unconfirmed = machine.confirmedVersions().unconfirmed(head);
     return machine.confirmedVersions().hasPeerState()
         ? unconfirmed

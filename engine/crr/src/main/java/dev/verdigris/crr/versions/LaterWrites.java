@@ -26,6 +26,9 @@ final class LaterWrites {
   /// The first sequence number that was not found in the log, from which pruning removes overwritten rows.
   private long nextSeq;
 
+  /// The number of versions in `found`, which takes no further ones beyond the limit of a message.
+  private int count;
+
   /// @param firstSeq the start of the page
   /// @param earlier versions that were stored before the commit; it need not have all of them
   LaterWrites(Sites sites, long version, long firstSeq, SortedMap<ActorId, ActorVersions> earlier) {
@@ -50,7 +53,11 @@ final class LaterWrites {
   private void add(long site, long written) {
     if (site == Sites.OWN ? written > version : !isEarlier(site, written)) {
       ActorId actor = sites.actor(site);
-      found.put(actor, found.getOrDefault(actor, RangeSet.EMPTY).plus(written, written));
+      RangeSet known = found.getOrDefault(actor, RangeSet.EMPTY);
+      if (count <= Dependencies.RANGES_MAX && !known.contains(written)) {
+        found.put(actor, known.plus(written, written));
+        count++;
+      }
     }
   }
 
@@ -65,11 +72,11 @@ final class LaterWrites {
     nextSeq += seq.value() == nextSeq ? 1 : 0;
   }
 
-  /// Returns the dependencies of the page up to `last`, which cannot be listed if a row has been pruned.
+  /// Returns the dependencies of the page up to `last`, which cannot be listed if a row has been pruned,
+  /// or if there are too many.
   Dependencies dependenciesUpTo(Seq last) {
-    ActorId self = sites.actor(Sites.OWN);
-    return nextSeq <= last.value()
-        ? Dependencies.onAllOf(self)
-        : Dependencies.of(found).limited(self);
+    return nextSeq <= last.value() || count > Dependencies.RANGES_MAX
+        ? Dependencies.onAllOf(sites.actor(Sites.OWN))
+        : Dependencies.of(found);
   }
 }
