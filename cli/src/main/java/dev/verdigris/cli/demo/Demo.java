@@ -54,19 +54,21 @@ public final class Demo {
   public static String schema(List<Table> tables) {
     return Stream.concat(tables.stream(), Stream.of(LatencyProbe.TABLE, Workload.NUMBERS))
         .map(Table::createSql)
-        .collect(Collectors.joining("\n"));
+        .collect(Collectors.joining("\n", "", "\n" + RoutingDemo.SCHEMA));
   }
 
-  /// Starts the nodes, shows service discovery, runs the replication phases and prints their report.
+  /// Starts the nodes, shows discovery and routing, runs the replication phases and prints their report.
   ///
   /// @param startNanos the [System#nanoTime] at which the demo started
   /// @return whether all nodes converged
   public boolean run(long startNanos, PrintWriter out) throws IOException, InterruptedException {
     Progress.Step starting = progress.step("starting " + NODES + " nodes", 0);
     cluster.setDiscovery(LocalCluster.Discovery.RANDOM_PORTS);
+    cluster.setExtraConfig(_ -> RoutingDemo.CONFIG);
     cluster.start();
     starting.finish();
     DiscoveryDemo.run(cluster, out);
+    RoutingDemo.run(cluster, out);
     out.println("\nReplication: the catalog is SQL tables, and yours replicate the same way.\n");
     out.flush();
     Report report = runPhases(startNanos);

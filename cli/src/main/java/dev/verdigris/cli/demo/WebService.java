@@ -7,7 +7,10 @@ import java.io.InterruptedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// An HTTP server on loopback that returns its name at `/` and its health at `/health`.
@@ -40,6 +43,10 @@ final class WebService implements AutoCloseable {
     created.createContext("/", this::respond);
     created.start();
     return created;
+  }
+
+  static Set<Integer> ports(List<WebService> instances) {
+    return instances.stream().map(WebService::port).collect(Collectors.toSet());
   }
 
   String name() {

@@ -288,7 +288,7 @@ public final class LocalCluster implements AutoCloseable {
             .filter(other -> other != node && bootstrapPeers.contains(other.name()))
             .map(NodeProcess::ports)
             .toList();
-    String discoveryName = hasDiscovery() ? node.name().replace(" ", "") : null;
+    String discoveryName = hasDiscovery() ? node.catalogName() : null;
     NodeConfigFile.write(node.files(), node.ports(), peers, settings, discoveryName);
     Files.writeString(node.files().config(), extraConfig.apply(node), StandardOpenOption.APPEND);
   }

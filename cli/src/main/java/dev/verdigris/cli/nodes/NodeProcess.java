@@ -53,6 +53,11 @@ public final class NodeProcess {
     return name;
   }
 
+  /// Returns the node's name in the service catalog, which allows no spaces.
+  public String catalogName() {
+    return name.replace(" ", "");
+  }
+
   public NodeFiles files() {
     return files;
   }

@@ -59,7 +59,11 @@ class DemoTest {
         .containsPattern("both start again +web-1 web-2 web-3" + time.repeat(3))
         .containsPattern("left +web on \\S+ check service:web is critical")
         .containsPattern("DNS routed [0-9,]{2,} requests, and 0 failed")
-        .containsSubsequence("Service discovery", "Replication", "All nodes converged.");
+        .containsPattern("six rows are inserted +m1 m2 m3 m4 m5 m6" + time.repeat(3))
+        .containsPattern("node 2, m3 and m4 die +m1 m2 +m5 m6" + time + " +down" + time)
+        .containsPattern("all three start again +m1 m2 m3 m4 m5 m6" + time.repeat(3))
+        .contains("the table still had 6 rows")
+        .containsSubsequence("Service discovery", "Routing", "Replication", "All nodes converged.");
     assertThat(data).doesNotExist();
   }
 }
