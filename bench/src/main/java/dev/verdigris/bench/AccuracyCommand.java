@@ -37,7 +37,9 @@ final class AccuracyCommand extends ReportCommand {
       names = "--products",
       paramLabel = "PRODUCT",
       split = ",",
-      description = "The products to run, of ${COMPLETION-CANDIDATES} (default: all).")
+      description =
+          "The products to run, of ${COMPLETION-CANDIDATES} (default: all but TABLE, which is"
+              + " Verdigris with instances from a table).")
   private @Nullable Set<Product> products;
 
   @Option(
@@ -84,7 +86,11 @@ final class AccuracyCommand extends ReportCommand {
     FleetPlan fleet = size == null ? null : validated(() -> new FleetPlan(size));
     require(fleet == null || faults == null, "--hosts cannot be combined with --faults");
     require(fleet == null || baseline == null, "--hosts cannot be combined with --baseline");
-    Set<Product> selected = products == null ? EnumSet.allOf(Product.class) : products;
+    Set<Product> selected =
+        products == null ? EnumSet.complementOf(EnumSet.of(Product.TABLE)) : products;
+    require(
+        fleet == null || !selected.contains(Product.TABLE),
+        "--hosts cannot be combined with the product TABLE");
     if (directory == null) {
       List<String> arguments = new ArrayList<>(spec.commandLine().getParseResult().originalArgs());
       if (consul == null && selected.contains(Product.CONSUL)) {
@@ -94,9 +100,10 @@ final class AccuracyCommand extends ReportCommand {
     }
     Isolation.enter();
     var programs = new EnumMap<Product, Path>(Product.class);
-    programs.put(
-        Product.VERDIGRIS,
-        verdigris == null ? Path.of(System.getProperty(JavaCommand.LAUNCHER)) : verdigris);
+    Path launcher =
+        verdigris == null ? Path.of(System.getProperty(JavaCommand.LAUNCHER)) : verdigris;
+    programs.put(Product.VERDIGRIS, launcher);
+    programs.put(Product.TABLE, launcher);
     if (baseline != null) {
       programs.put(Product.BASELINE, baseline);
     }

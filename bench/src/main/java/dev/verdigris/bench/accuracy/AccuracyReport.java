@@ -105,43 +105,56 @@ public final class AccuracyReport implements Report {
             score.dead());
   }
 
-  /// Compares Verdigris with Consul. It has no lines unless both completed the run.
+  /// Compares Verdigris with a table and with Consul. It has no lines unless the run is complete.
   private List<String> summary() {
     Result verdigris = results.getFirst();
-    Result consul = results.getLast();
-    if (verdigris.product() != Product.VERDIGRIS
-        || consul.product() != Product.CONSUL
-        || !isComplete()) {
-      return List.of();
+    var lines = new ArrayList<String>();
+    if (verdigris.product() == Product.VERDIGRIS && isComplete()) {
+      for (Result other : results) {
+        switch (other.product()) {
+          case TABLE -> lines.addAll(worseFaults(other, verdigris));
+          case CONSUL -> {
+            lines.add(compareTotals(verdigris, other));
+            lines.addAll(worseFaults(verdigris, other));
+          }
+          case VERDIGRIS, BASELINE -> {}
+        }
+      }
     }
+    return lines;
+  }
+
+  private String compareTotals(Result verdigris, Result consul) {
     double total = Objects.requireNonNullElse(verdigris.sum(faults), Score.ZERO).wrong();
     double baseline = Objects.requireNonNullElse(consul.sum(faults), Score.ZERO).wrong();
+    return String.format(
+            Locale.ROOT,
+            "Total of %d faults: %.1f for Verdigris, and %.1f for %s.",
+            faults.size(),
+            total,
+            baseline,
+            consul.label())
+        + (baseline > 0 ? String.format(Locale.ROOT, " The ratio is %.2f.", total / baseline) : "");
+  }
+
+  private List<String> worseFaults(Result subject, Result reference) {
+    String name = subject.product().title;
     var lines = new ArrayList<String>();
-    lines.add(
-        String.format(
-                Locale.ROOT,
-                "Total of %d faults: %.1f for Verdigris, and %.1f for %s.",
-                faults.size(),
-                total,
-                baseline,
-                consul.label())
-            + (baseline > 0
-                ? String.format(Locale.ROOT, " The ratio is %.2f.", total / baseline)
-                : ""));
     for (Fault fault : faults) {
-      Score score = verdigris.scores().get(fault);
-      Score other = consul.scores().get(fault);
+      Score score = subject.scores().get(fault);
+      Score other = reference.scores().get(fault);
       if (score != null && other != null && score.wrong() - other.wrong() > TOLERANCE_SECONDS) {
         lines.add(
             String.format(
                 Locale.ROOT,
-                "Verdigris is %.1f s worse: %s.",
+                "%s is %.1f s worse: %s.",
+                name,
                 score.wrong() - other.wrong(),
                 fault.title));
       }
     }
-    if (lines.size() == 1) {
-      lines.add("In no fault is Verdigris more than " + TOLERANCE_SECONDS + " s worse.");
+    if (lines.isEmpty()) {
+      lines.add("In no fault is " + name + " more than " + TOLERANCE_SECONDS + " s worse.");
     }
     return lines;
   }

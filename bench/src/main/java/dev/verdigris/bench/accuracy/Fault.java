@@ -57,8 +57,13 @@ public enum Fault {
     this.title = title;
   }
 
+  /// A row has no check, so the faults that test one kind of check do not apply to a table.
   boolean appliesTo(Product product) {
-    return this != SLOW_WRITE || product.isVerdigris();
+    return switch (product) {
+      case VERDIGRIS, BASELINE -> true;
+      case TABLE -> group.check == Check.HTTP && this != SERVICE_PORT;
+      case CONSUL -> this != SLOW_WRITE;
+    };
   }
 
   /// Injects the fault, repairs it and waits for right answers. The score includes that wait,

@@ -52,6 +52,11 @@ final class Host {
     Thread.ofPlatform().daemon().start(this::renewTtl);
   }
 
+  /// Returns the name of the host's node.
+  String name() {
+    return "host" + number;
+  }
+
   /// Returns the directory that contains the agent's data directory.
   Path disk() {
     return home.resolve("disk");

@@ -3,6 +3,7 @@ package dev.verdigris.bench.accuracy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -11,6 +12,8 @@ import java.util.stream.Collectors;
 /// A product under test, and how its cluster is set up.
 public enum Product {
   VERDIGRIS("Verdigris", 8787),
+  /// The same build, whose instances are the rows of a table. A [Worker] on each host writes them.
+  TABLE("Table", 8787),
   /// Another build of Verdigris, such as the previous release.
   BASELINE("Baseline", 8787),
   CONSUL("Consul", 8301);
@@ -33,7 +36,7 @@ public enum Product {
   /// Starts an agent on each host, at most two at a time.
   void start(String program, List<Host> hosts) throws IOException, InterruptedException {
     switch (this) {
-      case VERDIGRIS, BASELINE -> startVerdigris(program, hosts);
+      case VERDIGRIS, TABLE, BASELINE -> startVerdigris(program, hosts);
       case CONSUL -> startConsul(program, hosts);
     }
   }
@@ -49,6 +52,9 @@ public enum Product {
   String label(String version) {
     if (this == VERDIGRIS) {
       return title; // a build between two releases prints the number of the earlier one
+    }
+    if (this == TABLE) {
+      return title + " (Verdigris)";
     }
     if (this == BASELINE) {
       return title + " (" + version + ")";
@@ -66,7 +72,7 @@ public enum Product {
   }
 
   /// Runs `init` on the first host and `join` on the others, as the manual does.
-  private static void startVerdigris(String launcher, List<Host> hosts)
+  private void startVerdigris(String launcher, List<Host> hosts)
       throws IOException, InterruptedException {
     Host first = hosts.getFirst();
     Matcher token = JOIN_TOKEN.matcher(setUp(launcher, first, "init", "--uses=" + hosts.size()));
@@ -91,7 +97,7 @@ public enum Product {
     }
   }
 
-  private static String setUp(String launcher, Host host, String subcommand, String argument)
+  private String setUp(String launcher, Host host, String subcommand, String argument)
       throws IOException, InterruptedException {
     String output =
         host.namespace.execute(
@@ -101,12 +107,18 @@ public enum Product {
             "--no-start",
             "--config=" + config(host),
             "--data-dir=" + dataDirectory(host),
-            "--name=host" + host.number,
+            "--name=" + host.name(),
             "--advertise=" + host.address);
     Path config = Path.of(config(host));
-    String section = "[discovery]\n";
-    String paths = "service_paths = [\"" + host.definition() + "\"]\n";
-    Files.writeString(config, Files.readString(config).replace(section, section + paths));
+    if (this == TABLE) {
+      Files.writeString(config, Worker.CONFIG, StandardOpenOption.APPEND);
+      Files.writeString(host.home.resolve("schema/machines.sql"), Worker.SCHEMA);
+      Worker.start(host);
+    } else {
+      String section = "[discovery]\n";
+      String paths = "service_paths = [\"" + host.definition() + "\"]\n";
+      Files.writeString(config, Files.readString(config).replace(section, section + paths));
+    }
     Files.writeString(
         host.home.resolve("schema/numbers.sql"),
         "CREATE TABLE numbers (n INTEGER NOT NULL PRIMARY KEY);");

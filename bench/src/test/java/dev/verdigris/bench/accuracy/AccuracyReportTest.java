@@ -67,6 +67,23 @@ class AccuracyReportTest {
   }
 
   @Test
+  void summaryListsTheFaultsInWhichATableIsWorseThanRegistrations() {
+    var slight = new Score(0, 1);
+    AccuracyReport report =
+        report(
+            List.of(List.of(Fault.HOST_DEAD, Fault.HANG, Fault.TTL_HANG)),
+            new Result(
+                Product.VERDIGRIS,
+                "v1",
+                Map.of(Fault.HOST_DEAD, slight, Fault.HANG, slight, Fault.TTL_HANG, slight),
+                null),
+            result(Product.TABLE, "v1", Fault.HOST_DEAD, 2)
+                .plus(result(Product.TABLE, "v1", Fault.HANG, 30)));
+
+    assertThat(report.table()).endsWith("\n\nTable is 29.0 s worse: " + Fault.HANG.title + ".\n");
+  }
+
+  @Test
   void summaryGivesNoYearForAnotherConsulAndNoRatioToZero() {
     AccuracyReport report =
         report(
