@@ -204,7 +204,9 @@ final class LiveEngine implements AutoCloseable {
     tables.maintain();
     boolean pruneByAge = now - lastPruneNanos >= config.changeRetention().toNanos();
     lastPruneNanos = pruneByAge ? now : lastPruneNanos;
+    long rows = 0;
     for (LiveQuery query : registry.all()) {
+      rows += query.rows();
       QueryTemplate template = query.template();
       if (template != null && !query.isRunning()) {
         query.addCost(template.costPerQuery());
@@ -225,6 +227,7 @@ final class LiveEngine implements AutoCloseable {
         afterCommit(() -> query.channel().end(null));
       }
     }
+    results.resizeCache(rows);
     queries.templates().all().forEach(QueryTemplate::resetCost);
     updateSyncing();
     if (tables.isEmpty() && registry.size() == 0) {

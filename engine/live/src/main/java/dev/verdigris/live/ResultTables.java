@@ -53,7 +53,12 @@ final class ResultTables {
       """;
 
   static final Duration BUSY_TIMEOUT = Duration.ofSeconds(5);
-  private static final int CACHE_KIB = MemoryPlan.PROCESS.scaleCacheKib(16 * 1024);
+  private static final int CACHE_KIB_MIN = 16 * 1024;
+  private static final int CACHE_KIB_MAX = 64 * 1024;
+
+  /// About twice the size of a row's entry in the index.
+  private static final int CACHE_BYTES_PER_ROW = 48;
+
   private static final int READER_CACHE_KIB = MemoryPlan.PROCESS.scaleCacheKib(2 * 1024);
 
   /// The `application_id` of a file that was closed cleanly and is fully on disk.
@@ -96,6 +101,13 @@ final class ResultTables {
   /// of a page continues on overflow pages, which it does not share.
   static long changeBytes(long cellBytes) {
     return cellBytes <= 960 ? cellBytes + 32 : 1024 + Math.ceilDiv(cellBytes, 4096) * 4096;
+  }
+
+  /// Returns the size of the writer's page cache for this many rows in all results. The index is
+  /// ordered by a hash, so a bulk change would read and write a page for each row if it did not fit.
+  static int cacheKib(long rows) {
+    return MemoryPlan.PROCESS.scaleCacheKib(
+        Math.clamp(rows * CACHE_BYTES_PER_ROW / 1024, CACHE_KIB_MIN, CACHE_KIB_MAX));
   }
 
   static Path file(Path directory) {
@@ -219,7 +231,7 @@ final class ResultTables {
       connection.exec("PRAGMA journal_mode = WAL"); // For a new file, [#mark] makes this durable.
       connection.exec("PRAGMA wal_autocheckpoint = 0"); // See [ResultCheckpointer].
       connection.exec("PRAGMA journal_size_limit = " + ResultCheckpointer.WAL_FILE_BYTES);
-      connection.exec("PRAGMA cache_size = -" + CACHE_KIB);
+      connection.exec("PRAGMA cache_size = -" + cacheKib(0));
       long format = queryLong(connection, "PRAGMA user_version");
       if (format == FORMAT_WITHOUT_KEYS) {
         connection.exec("PRAGMA user_version = " + FORMAT);

@@ -71,6 +71,7 @@ final class ResultWriter implements AutoCloseable {
   private boolean hasUnjournaledChanges;
   private boolean inTransaction;
   private boolean hasDueWrites;
+  private int cacheKib = ResultTables.cacheKib(0);
   private int walFrames;
   private int nextCheckpointFrames = ResultCheckpointer.CHECKPOINT_FRAMES;
   private boolean isCheckpointing;
@@ -316,6 +317,15 @@ final class ResultWriter implements AutoCloseable {
         .bindLong(1, query)
         .bindLong(2, isComplete ? 1 : 0)
         .run();
+  }
+
+  /// Adapts the page cache to the number of rows in all results.
+  void resizeCache(long rowCount) {
+    int wanted = ResultTables.cacheKib(rowCount);
+    if (wanted != cacheKib) {
+      cacheKib = wanted;
+      connection.exec("PRAGMA cache_size = -" + wanted);
+    }
   }
 
   /// Returns whether commits are synced to disk. Changes then bypass the journal, which does not
