@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from figures import chart, pages, runs
+from figures import chart, pages, runs, selection
 from figures.tables import Comparison, summary
 
 
@@ -60,5 +60,13 @@ def test_failed_run_keeps_the_stored_result(
     command.chmod(0o755)
 
     with pytest.raises(subprocess.CalledProcessError):
-        runs.measure("peers", None)
+        runs.measure("peers", None, None)
     assert runs.load() == {"peers": {"release": "1"}}
+
+
+def test_routing_compares_the_products_without_the_round_with_the_view() -> None:
+    def sample(product: str, value: float) -> runs.Report:
+        return {"product": product, "figures": dict.fromkeys(selection.ROUTING, value)}
+
+    results = [sample("a", 1), sample("b", 2), sample("a", 3), sample(selection.HOSTS_VIEW, 9)]
+    assert selection.routing({"results": results})[0].rounds == {"a": [1, 3], "b": [2]}
