@@ -40,11 +40,8 @@ final class SqlResult {
           .thenComparing(row -> row.instance.toString())
           .thenComparingLong(Row::id);
 
-  /// Identifies an instance in the catalog.
-  record Key(String node, String id) {}
-
   /// @param isPrepaid whether it replaces an instance of the previous result, whose memory is counted
-  private record Row(Long id, Key key, SqlInstance instance, boolean isPrepaid) {
+  private record Row(Long id, InstanceKey key, SqlInstance instance, boolean isPrepaid) {
     Service service() {
       return instance.service();
     }
@@ -59,10 +56,10 @@ final class SqlResult {
   private final LongConsumer onBytesChanged;
   private final SkippedRows skipped;
   private final Map<Long, Row> rowsById = new HashMap<>();
-  private final Map<Key, Row> chosen = new HashMap<>();
+  private final Map<InstanceKey, Row> chosen = new HashMap<>();
 
   /// The rows that yield to the chosen one with the same key.
-  private final Map<Key, TreeSet<Row>> duplicates = new HashMap<>();
+  private final Map<InstanceKey, TreeSet<Row>> duplicates = new HashMap<>();
 
   /// By the [bit][MissingRows#bit] of the service.
   private final Map<Integer, Set<Long>> rowIdsByService = new HashMap<>();
@@ -73,7 +70,7 @@ final class SqlResult {
   private long prepaidBytes;
 
   /// Null until the first call of [#takeChanged].
-  private @Nullable Set<Key> changed;
+  private @Nullable Set<InstanceKey> changed;
 
   /// @param onBytesChanged receives the estimated size of the rows, to count it as the catalog's. Until
   ///     the result is complete, that is only what they add to the previous result
@@ -110,8 +107,8 @@ final class SqlResult {
     if (omitted.get(service)) {
       return;
     }
-    var key = new Key(node, given.service().id());
-    Instance listed = catalog.instance(node, key.id);
+    var key = new InstanceKey(node, given.service().id());
+    Instance listed = catalog.instance(node, key.id());
     SqlInstance instance = // After a new subscription, most instances are equal.
         listed != null && listed.service().equals(given.service())
             ? new SqlInstance(given.query(), listed.service(), given.status())
@@ -173,22 +170,22 @@ final class SqlResult {
 
   /// Returns the keys whose rows have changed since the last call, or all keys at the first call.
   /// Logs the rows that cannot be served, which only a complete result shows.
-  Set<Key> takeChanged() {
-    Set<Key> keys = changed == null ? new LinkedHashSet<>(chosen.keySet()) : changed;
+  Set<InstanceKey> takeChanged() {
+    Set<InstanceKey> keys = changed == null ? new LinkedHashSet<>(chosen.keySet()) : changed;
     changed = new LinkedHashSet<>();
-    for (Key key : keys) {
+    for (InstanceKey key : keys) {
       if (duplicates.containsKey(key)) {
         skipped.log(
-            List.of(key.node, key.id),
+            List.of(key.node(), key.id()),
             "another row has the same node and id; make the id unique on its node");
-      } else if (chosen.containsKey(key) && catalog.node(key.node) == null) {
-        skipped.log(List.of(key.node, key.id), "the catalog has no node with this name yet");
+      } else if (chosen.containsKey(key) && catalog.node(key.node()) == null) {
+        skipped.log(List.of(key.node(), key.id()), "the catalog has no node with this name yet");
       }
     }
     return keys;
   }
 
-  @Nullable SqlInstance get(Key key) {
+  @Nullable SqlInstance get(InstanceKey key) {
     Row row = chosen.get(key);
     return row == null ? null : row.instance;
   }

@@ -8,7 +8,6 @@ import dev.verdigris.discovery.environment.Environment;
 import dev.verdigris.discovery.environment.Problem;
 import dev.verdigris.discovery.environment.ResultListener;
 import dev.verdigris.discovery.environment.TaskQueue;
-import dev.verdigris.discovery.loader.SqlResult.Key;
 import dev.verdigris.discovery.model.SqlInstance;
 import dev.verdigris.time.Moment;
 import java.lang.System.Logger.Level;
@@ -40,7 +39,7 @@ final class SqlServiceQuery {
   /// What a query needs from [SqlServices].
   interface Owner {
     /// Shows the chosen row of each key in the catalog.
-    void apply(String query, Set<Key> keys);
+    void apply(String query, Set<InstanceKey> keys);
 
     /// Reports that [#isLoading], [#problem] or [#missingServices] may have changed.
     void onStateChanged();
@@ -200,7 +199,7 @@ final class SqlServiceQuery {
       missingServices.or(current.omitted());
       owner.onStateChanged();
     }
-    Set<Key> keys = current.takeChanged();
+    Set<InstanceKey> keys = current.takeChanged();
     if (isFirst) {
       keys.addAll(storedKeys());
     }
@@ -276,9 +275,9 @@ final class SqlServiceQuery {
     charge(0);
   }
 
-  private Set<Key> storedKeys() {
-    var keys = new LinkedHashSet<Key>();
-    forEachStored((host, each) -> keys.add(new Key(host, each.service().id())));
+  private Set<InstanceKey> storedKeys() {
+    var keys = new LinkedHashSet<InstanceKey>();
+    forEachStored((host, each) -> keys.add(new InstanceKey(host, each.service().id())));
     return keys;
   }
 
@@ -293,7 +292,7 @@ final class SqlServiceQuery {
   }
 
   /// Returns the instance with this key in the current result, if there is one.
-  @Nullable SqlInstance get(Key key) {
+  @Nullable SqlInstance get(InstanceKey key) {
     return result != null && isApplied ? result.get(key) : null;
   }
 

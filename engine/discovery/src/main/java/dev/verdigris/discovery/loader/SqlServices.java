@@ -7,7 +7,6 @@ import dev.verdigris.discovery.environment.Environment;
 import dev.verdigris.discovery.environment.Problem;
 import dev.verdigris.discovery.environment.TaskQueue;
 import dev.verdigris.discovery.healthtracker.HealthTracker;
-import dev.verdigris.discovery.loader.SqlResult.Key;
 import dev.verdigris.discovery.model.SqlInstance;
 import dev.verdigris.discovery.model.Status;
 import java.util.ArrayList;
@@ -31,7 +30,7 @@ public final class SqlServices {
   private static final int BATCH_INSTANCES = 500;
 
   /// @param instance null to remove the instance
-  private record Edit(Key key, @Nullable SqlInstance instance) {
+  private record Edit(InstanceKey key, @Nullable SqlInstance instance) {
     /// Usable instances go first, so that a transaction that replaces those of a service never leaves
     /// it without any.
     static final Comparator<Edit> ORDER =
@@ -108,7 +107,7 @@ public final class SqlServices {
 
   private final class QueryOwner implements SqlServiceQuery.Owner {
     @Override
-    public void apply(String query, Set<Key> keys) {
+    public void apply(String query, Set<InstanceKey> keys) {
       var edits = new ArrayList<Edit>(keys.size());
       keys.forEach(key -> edits.add(new Edit(key, choose(key))));
       edits.sort(Edit.ORDER);
@@ -121,7 +120,7 @@ public final class SqlServices {
     public void onStateChanged() {
       // A removed query stays until the others have loaded, because one of them may replace it.
       if (queries.values().stream().noneMatch(SqlServiceQuery::isLoading)) {
-        for (SqlServiceQuery each : queries.values()) {
+        for (SqlServiceQuery each : List.copyOf(queries.values())) {
           if (!wanted.contains(each.name)) {
             each.remove();
             queries.remove(each.name);
@@ -142,7 +141,7 @@ public final class SqlServices {
     catalog.setMissingRows(new MissingRows(services, !failures().isEmpty()));
   }
 
-  private @Nullable SqlInstance choose(Key key) {
+  private @Nullable SqlInstance choose(InstanceKey key) {
     for (SqlServiceQuery each : queries.values()) {
       SqlInstance instance = each.get(key);
       if (instance != null) {

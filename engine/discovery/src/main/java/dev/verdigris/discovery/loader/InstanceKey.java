@@ -1,0 +1,4 @@
+package dev.verdigris.discovery.loader;
+
+/// Identifies an instance in the catalog.
+record InstanceKey(String node, String id) {}
