@@ -481,6 +481,18 @@ public final class Engine implements AutoCloseable {
     return capture.hasUnchangedRow();
   }
 
+  /// Removes from the local version all rows of a table that its transaction has both created and
+  /// dropped, so that no tombstones are sent. Does nothing unless the table is absent. Call it after
+  /// the last statement.
+  public void omitDroppedTable(int id) {
+    ReplicatedTable table = tables.findById(id);
+    if (table != null && !table.isPresent()) {
+      capture.omitTable(id);
+      sql.connection().exec("DELETE FROM " + Names.quoted(table.clock()));
+      sql.connection().exec("DELETE FROM __vg_attic WHERE tbl = " + id);
+    }
+  }
+
   /// Returns whether any replicated row was modified.
   public boolean hasCaptured() {
     return capture.touched().count() > 0;

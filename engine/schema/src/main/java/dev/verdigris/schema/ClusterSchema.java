@@ -365,6 +365,37 @@ public final class ClusterSchema {
     return executor.change(statement, enforcesForeignKeys);
   }
 
+  /// Changes a table to match its copy, and drops the copy; see [TableRebuild].
+  ///
+  /// @param name the name that the table has afterwards
+  /// @param enforcesForeignKeys as for [#change]
+  /// @return the columns whose values the copy has converted, or null if the table cannot be
+  ///     changed in this way. Nothing was changed then
+  public @Nullable List<String> tryRebuild(
+      TableCopy copy, String name, boolean enforcesForeignKeys) {
+    var rebuild = new TableRebuild(engine, executor, copy);
+    if (!rebuild.isPossible(enforcesForeignKeys)) {
+      return null;
+    }
+    List<String> converted = null;
+    engine.savepoint(ORIGIN);
+    try {
+      rebuild.run(name);
+      converted = rebuild.convertedColumns();
+    } catch (SchemaException _) {
+      engine.rollbackTo(ORIGIN);
+      engine.onSchemaRollback();
+    }
+    engine.release(ORIGIN);
+    return converted;
+  }
+
+  /// Returns whether a table that has been dropped had this name.
+  public boolean wasDropped(String name) {
+    return schemaTable.elements().naming().tables().formerHolders(name).stream()
+        .anyMatch(holder -> holder.isRetired() && Name.of(name).is(holder.requestedName()));
+  }
+
   /// Runs a client's statement on a local table that stays local.
   public void alterLocal(ClusterStatement statement) {
     executor.alterLocal(statement);

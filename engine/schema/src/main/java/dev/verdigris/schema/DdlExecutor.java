@@ -229,6 +229,40 @@ final class DdlExecutor {
     return new SchemaElement.Id(SchemaElement.Kind.COLUMN, column);
   }
 
+  /// Returns the definition of a replicated table, as a statement would find it.
+  ParsedSchema.Table definitionOf(String table) {
+    ParsedSchema.Table local = materializer.localDefinition(table);
+    return Objects.requireNonNull(withPendingForeignKeys(local, schemaTable.elements()));
+  }
+
+  /// Stores a new definition of a table, without its indexes, but gives the local table another one
+  /// until [#finishRedefinition]. The key must stay the same.
+  ///
+  /// @param interim a `CREATE TABLE` statement with the stored columns of `after`
+  void beginRedefinition(ParsedSchema.Table after, String interim) {
+    String table = after.name();
+    ClusterElements before = schemaTable.elements();
+    materializer.loadFailures(schemaTable.applied(), before);
+    materializer.localNames().requireCurrent(definitionOf(table), before);
+    ClusterElements elements = requireParents(after, adopt(table, before));
+    List<SchemaElement> withoutIndexes =
+        TableDecomposer.decompose(after).stream()
+            .filter(element -> element.kind() != SchemaElement.Kind.INDEX)
+            .toList();
+    storeElements(table, withoutIndexes, elements, true);
+    materializer
+        .localNames()
+        .nameColumns(table, after.columns().keySet(), keepDisplacedNames(table, elements));
+    SchemaChange.applyClusterTable(engine, SchemaText.all("", List.of(interim)));
+  }
+
+  /// Gives the local table its new definition. As for a peer's DDL, no row is rejected.
+  void finishRedefinition(ParsedSchema.Table after) {
+    storeElements(after.name(), TableDecomposer.decompose(after), schemaTable.elements());
+    materializer.materialize(after.name(), schemaTable.elements());
+    completeChange(after.name(), after);
+  }
+
   /// Completes a client's change: updates the referencing tables and verifies that no element was
   /// omitted.
   ///
@@ -447,9 +481,7 @@ final class DdlExecutor {
 
   /// Deletes all rows of a table that is being dropped, which frees their space on all nodes. User triggers do not fire.
   private void deleteRows(String table, boolean enforcesForeignKeys) {
-    engine.sql().triggersOn(table).stream()
-        .filter(trigger -> !Names.maintainsClocks(trigger))
-        .forEach(trigger -> connection.exec("DROP TRIGGER " + Names.quoted(trigger)));
+    dropUserTriggers(table);
     engine.sql().enforceForeignKeys(enforcesForeignKeys);
     connection.exec("DELETE FROM " + Names.quoted(table));
     if (enforcesForeignKeys) {
@@ -458,9 +490,21 @@ final class DdlExecutor {
     engine.sql().enforceForeignKeys(false);
   }
 
+  void dropUserTriggers(String table) {
+    engine.sql().triggersOn(table).stream()
+        .filter(trigger -> !Names.maintainsClocks(trigger))
+        .forEach(trigger -> connection.exec("DROP TRIGGER " + Names.quoted(trigger)));
+  }
+
   /// Stores a table's new elements in the cluster schema. Retained columns keep their identities
   /// and positions.
   private void storeElements(String table, List<SchemaElement> current, ClusterElements elements) {
+    storeElements(table, current, elements, false);
+  }
+
+  /// @param reorders whether all columns get the positions that they have in `current`
+  private void storeElements(
+      String table, List<SchemaElement> current, ClusterElements elements, boolean reorders) {
     var existing = new LinkedHashMap<>(elements.of(table));
     existing.values().removeIf(stored -> stored.element().definition() == null);
     if (!elements.identity(table).equals(elements.naming().tables().identityFor(table))) {
@@ -470,11 +514,15 @@ final class DdlExecutor {
         existing.values().stream().mapToLong(stored -> stored.element().position()).max().orElse(0);
     for (SchemaElement element : current) {
       ClusterTable.Stored stored = existing.remove(element.id());
-      if (stored == null || !Objects.equals(stored.element().definition(), element.definition())) {
-        long position =
-            stored != null
-                ? stored.element().position()
-                : element.kind() == SchemaElement.Kind.COLUMN ? ++last : 0;
+      long position =
+          reorders
+              ? element.position()
+              : stored != null
+                  ? stored.element().position()
+                  : element.kind() == SchemaElement.Kind.COLUMN ? ++last : 0;
+      if (stored == null
+          || !Objects.equals(stored.element().definition(), element.definition())
+          || stored.element().position() != position) {
         schemaTable.put(
             new SchemaElement(
                 table, element.kind(), element.name(), position, element.definition()),

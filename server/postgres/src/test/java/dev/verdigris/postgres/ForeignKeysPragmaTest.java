@@ -2,6 +2,8 @@ package dev.verdigris.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.verdigris.schema.Ddl;
+import dev.verdigris.store.Deadline;
 import java.sql.SQLException;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -95,6 +97,32 @@ class ForeignKeysPragmaTest {
     session.run(OFF, "BEGIN");
 
     assertThat(session.state("PRAGMA foreign_keys = ON")).isEqualTo("25001");
+  }
+
+  @Test
+  void rebuildAfterOffKeepsTheTableAndItsChildren() throws SQLException {
+    try (var node = new PostgresNode()) {
+      node.store().setDdlMode(Deadline.NONE, Ddl.CLUSTER);
+      try (JdbcSession tool = JdbcSession.open(node, "sqlite")) {
+        tool.run(
+            "CREATE TABLE p(id INTEGER PRIMARY KEY, n INT)",
+            "CREATE TABLE c(id INTEGER PRIMARY KEY, p INTEGER REFERENCES p ON DELETE CASCADE)",
+            "INSERT INTO p VALUES (1, 2)",
+            "INSERT INTO c VALUES (3, 1)");
+        tool.run(
+            OFF,
+            "BEGIN",
+            "CREATE TABLE new_p(id INTEGER PRIMARY KEY, n INT NOT NULL)",
+            "INSERT INTO new_p SELECT id, n FROM p",
+            "DROP TABLE p",
+            "ALTER TABLE new_p RENAME TO p",
+            "COMMIT");
+
+        assertThat(tool.run("SELECT * FROM p, c")).containsExactly("1|2|3|1");
+        assertThat(tool.run("SELECT DISTINCT \"table\" FROM crsql_changes WHERE cid = 'n'"))
+            .containsExactly("p");
+      }
+    }
   }
 
   @Test

@@ -209,6 +209,9 @@ final class GeneratedHistory {
                     .formatted(table.writableColumns(), table.name),
                 "DROP TABLE " + table.name,
                 "ALTER TABLE copy RENAME TO " + table.name));
+    if (random.nextInt(3) == 0) { // A write after the drop makes the copy replace the table.
+      statements.add(statements.size() - 1, "DELETE FROM copy WHERE false");
+    }
     statements.addAll(triggers());
     return statements;
   }

@@ -207,6 +207,13 @@ public final class Capture {
     }
   }
 
+  /// Forgets the modified rows of a table. No statement and no rollback to a savepoint may follow.
+  public void omitTable(int table) {
+    finishClocks();
+    reinsertions.begin(); // it refers to rows by their positions
+    touched.removeTable(table);
+  }
+
   public TouchedRows touched() {
     return touched;
   }

@@ -98,7 +98,8 @@ public record ImplicitDefault(String value, boolean isDefault) {
         false);
   }
 
-  private static ImplicitDefault of(ColumnDefinition column) {
+  /// Returns the implicit default of a column of a table that is not `STRICT`.
+  public static ImplicitDefault of(ColumnDefinition column) {
     Expression value = Expression.Literal.NULL;
     boolean notNull = false;
     for (Constraint constraint : column.constraints()) {

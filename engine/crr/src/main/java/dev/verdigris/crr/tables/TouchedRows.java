@@ -125,6 +125,20 @@ public final class TouchedRows {
     }
   }
 
+  /// Removes the rows of one table. The others keep their order, but not their indexes.
+  public void removeTable(int table) {
+    int before = count;
+    truncate(0);
+    int start = 0;
+    for (int row = 0; row < before; row++) { // A row is read before its place is overwritten.
+      int end = ends[row];
+      if (tables[row] != table) {
+        add(tables[row], Arrays.copyOfRange(keys, start, end), end - start);
+      }
+      start = end;
+    }
+  }
+
   /// Returns the key if it is a single non-negative integer, and a negative number otherwise.
   public long integerKey(int row) {
     int start = keyStart(row);

@@ -4,6 +4,7 @@ import dev.verdigris.crr.Engine;
 import dev.verdigris.schema.ClusterSchema;
 import dev.verdigris.schema.ClusterStatement;
 import dev.verdigris.schema.SchemaException;
+import dev.verdigris.schema.TableCopy;
 import dev.verdigris.schema.UserTriggers;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.store.connection.ClientSqlAuthorizer;
@@ -24,15 +25,37 @@ final class ClientDdl {
   /// @param triggers belongs to the transaction, and is checked by [#finishTransaction]
   /// @return false if the statement is not handled here; nothing was done
   static boolean tryExecute(
-      Engine engine, ClientSqlAuthorizer authorizer, UserTriggers triggers, String sql) {
+      Engine engine,
+      ClientSqlAuthorizer authorizer,
+      UserTriggers triggers,
+      TableRebuilds rebuilds,
+      String sql) {
     ClusterStatement statement = ClusterStatement.read(engine, sql);
     if (statement == null
         || authorizer.locationOf(statement.table()) != null
         || !authorizer.allowsClusterDdl() && !statement.altersLocalTable(engine.tables())) {
       return false;
     }
-    ClusterSchema schema = schema(engine, authorizer);
     if (authorizer.allowsClusterDdl()) {
+      rebuilds.execute(statement, new ClusterDdl(engine, authorizer, triggers));
+    } else {
+      runInSavepoint(
+          engine,
+          authorizer,
+          _ -> {
+            schema(engine, authorizer).alterLocal(statement);
+            return List.of();
+          });
+    }
+    authorizer.recordSchemaChange();
+    return true;
+  }
+
+  private record ClusterDdl(Engine engine, ClientSqlAuthorizer authorizer, UserTriggers triggers)
+      implements TableRebuilds.Executor {
+    @Override
+    public void execute(ClusterStatement statement) {
+      ClusterSchema schema = schema(engine, authorizer);
       runInSavepoint(
           engine,
           authorizer,
@@ -42,17 +65,43 @@ final class ClientDdl {
             noticeMissingParents(schema, changed, authorizer);
             return changed;
           });
-    } else {
-      runInSavepoint(
-          engine,
-          authorizer,
-          _ -> {
-            schema.alterLocal(statement);
-            return List.of();
-          });
     }
-    authorizer.recordSchemaChange();
-    return true;
+
+    @Override
+    public boolean tryRebuild(TableCopy copy, String name) {
+      List<String> changed =
+          runInSavepoint(
+              engine,
+              authorizer,
+              enforced -> {
+                triggers.recordWorking();
+                List<String> converted =
+                    schema(engine, authorizer).tryRebuild(copy, name, enforced);
+                if (converted != null && !converted.isEmpty()) {
+                  authorizer.setNotice(
+                      "rows that other nodes write to table %s at the same time are kept, but lack the values that this copy has computed for (%s)"
+                          .formatted(name, String.join(", ", converted)));
+                }
+                return converted == null ? List.of() : List.of(name);
+              });
+      return !changed.isEmpty();
+    }
+
+    @Override
+    public void warnOfReplacement(String name) {
+      authorizer.setNotice(
+          "table "
+              + name
+              + " replaces a dropped table, so writes to that one which this node has not received"
+              + " are discarded, and rows that they have deleted return. To keep them, use ALTER"
+              + " TABLE, or send PRAGMA foreign_keys = OFF, CREATE TABLE, INSERT … SELECT with"
+              + " unchanged keys, DROP TABLE and ALTER TABLE … RENAME as one transaction");
+    }
+
+    @Override
+    public boolean wasDropped(String name) {
+      return schema(engine, authorizer).wasDropped(name);
+    }
   }
 
   /// Call this at the end of a transaction that has changed the schema. It rejects the transaction
@@ -80,7 +129,8 @@ final class ClientDdl {
 
   /// @param change receives whether foreign keys are enforced, and returns the tables that it
   ///     changed
-  private static void runInSavepoint(
+  /// @return those tables
+  private static List<String> runInSavepoint(
       Engine engine, ClientSqlAuthorizer authorizer, Function<Boolean, List<String>> change) {
     Connection connection = engine.sql().connection();
     engine.savepoint(SAVEPOINT);
@@ -107,6 +157,7 @@ final class ClientDdl {
     engine.recheckForeignKeys(changed);
     engine.reconcileTriggers();
     connection.clearStatementCache(); // They were compiled for the old tables.
+    return changed;
   }
 
   private static void noticeMissingParents(

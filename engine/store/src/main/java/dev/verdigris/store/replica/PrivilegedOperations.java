@@ -25,11 +25,13 @@ final class PrivilegedOperations {
   private final Engine engine;
   private final ClientSqlAuthorizer authorizer;
   private final UserTriggers triggers;
+  private final TableRebuilds rebuilds;
 
   PrivilegedOperations(Engine engine, ClientSqlAuthorizer authorizer) {
     this.engine = engine;
     this.authorizer = authorizer;
     this.triggers = new UserTriggers(engine);
+    this.rebuilds = new TableRebuilds(engine);
   }
 
   KeyGenerator keys() {
@@ -57,10 +59,12 @@ final class PrivilegedOperations {
 
   /// See [Engine#savepoint].
   void savepoint(String name) {
+    rebuilds.keepLastDrop();
     runUnrestricted(() -> engine.savepoint(name));
   }
 
   void rollbackTo(String savepoint) {
+    rebuilds.onRollback();
     runUnrestricted(
         () -> {
           engine.rollbackTo(savepoint);
@@ -71,6 +75,7 @@ final class PrivilegedOperations {
   }
 
   void release(String savepoint) {
+    rebuilds.keepLastDrop();
     runUnrestricted(() -> engine.release(savepoint));
   }
 
@@ -104,7 +109,7 @@ final class PrivilegedOperations {
     }
     authorizer.disable();
     try {
-      return ClientDdl.tryExecute(engine, authorizer, triggers, sql);
+      return ClientDdl.tryExecute(engine, authorizer, triggers, rebuilds, sql);
     } finally {
       authorizer.resume(); // Keeps the denial reason, if there is one.
     }
@@ -113,6 +118,14 @@ final class PrivilegedOperations {
   /// See [ClientDdl#finishTransaction]. The authorizer must be disabled.
   void finishDdl() {
     ClientDdl.finishTransaction(engine, authorizer, triggers);
+    rebuilds.finish();
+  }
+
+  /// Must be called for each statement other than those that [#tryRunDdl] runs.
+  void beforePlainStatement(String sql) {
+    if (rebuilds.isActive()) {
+      runUnrestricted(() -> rebuilds.beforeOtherStatement(sql));
+    }
   }
 
   /// See [Migration#plan].
@@ -137,6 +150,7 @@ final class PrivilegedOperations {
 
   /// See [WriteSession#writeProtected].
   void writeProtected(Consumer<Connection> work) {
+    rebuilds.keepLastDrop();
     runUnrestricted(
         () -> {
           Connection connection = engine.sql().connection();
@@ -154,6 +168,7 @@ final class PrivilegedOperations {
   }
 
   void withIdempotencyTable(Consumer<IdempotencyTable> work) {
+    rebuilds.keepLastDrop();
     runUnrestricted(() -> work.accept(new IdempotencyTable(engine.sql())));
   }
 

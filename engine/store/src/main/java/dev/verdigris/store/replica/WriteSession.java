@@ -64,6 +64,7 @@ public final class WriteSession implements LocalSession {
       return privileged.noOpStatement();
     }
     checkReplicated(sql);
+    privileged.beforePlainStatement(sql);
     Statement statement = withGeneratedKeys(connection.cached(sql));
     if (authorizer.takeNeedsClocks()) {
       statement.disableCaching(); // A cached statement would bypass the authorizer.
@@ -114,6 +115,7 @@ public final class WriteSession implements LocalSession {
   private boolean tryRunInternally(String sql) {
     boolean changesRows = LocalSession.changesRows(sql);
     if (!changesRows && foreignKeys.tryRun(sql)) {
+      privileged.beforePlainStatement(sql);
       return true;
     }
     foreignKeys.beforeOtherStatement();

@@ -206,12 +206,14 @@ class LocalObjectsDdlTest {
     assertThat(text(peer, "SELECT * FROM notes")).isEqualTo("1");
   }
 
+  /// Returns a rebuild that replaces the table, because it computes the keys.
+  ///
   /// @param column the name of `total` in the new table
   private static String[] rebuild(String column) {
     return new String[] {
       KEYS_OFF,
       "CREATE TABLE copy(id INTEGER PRIMARY KEY, " + column + " INT DEFAULT 0)",
-      "INSERT INTO copy SELECT * FROM customers",
+      "INSERT INTO copy SELECT id + 0, total FROM customers",
       "DROP TABLE customers",
       "ALTER TABLE copy RENAME TO customers"
     };

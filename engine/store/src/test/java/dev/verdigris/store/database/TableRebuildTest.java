@@ -1,0 +1,370 @@
+package dev.verdigris.store.database;
+
+import static dev.verdigris.store.database.ReplicaGroup.run;
+import static dev.verdigris.store.database.Rows.text;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.verdigris.model.Change;
+import dev.verdigris.model.Changeset;
+import dev.verdigris.sqlite.Connection;
+import dev.verdigris.sqlite.SqliteException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Tests that a rebuild in one transaction changes the table instead of replacing it.
+class TableRebuildTest {
+  private static final String OFF = "PRAGMA foreign_keys = OFF";
+  private static final String CREATE = "CREATE TABLE t(id INTEGER PRIMARY KEY, name TEXT, n INT)";
+  private static final String INSERT =
+      "INSERT INTO t VALUES (1, 'a', 1), (2, 'b', 2), (3, NULL, 3)";
+  private static final String SAME_COLUMNS = "id INTEGER PRIMARY KEY, name TEXT, n INT NOT NULL";
+  private static final String ROWS = "SELECT * FROM t ORDER BY id";
+  private static final String DISCARDS =
+      "SELECT cause, column_name, value FROM verdigris_discarded_writes";
+
+  private final ReplicaGroup group = new ReplicaGroup();
+  private final Replica a = group.open();
+  private final Replica b = group.open();
+
+  @BeforeEach
+  void createTable() {
+    b.apply(run(a, CREATE, INSERT));
+  }
+
+  @AfterEach
+  void checkAndClose() {
+    group.close();
+  }
+
+  private static List<String> rebuild(String columns, String select) {
+    return List.of(
+        OFF,
+        "CREATE TABLE new_t(" + columns + ")",
+        "INSERT INTO new_t SELECT " + select,
+        "DROP TABLE t",
+        "ALTER TABLE new_t RENAME TO t");
+  }
+
+  /// Runs one transaction on `a`, and returns its notices.
+  private List<String> migrate(List<String> statements) {
+    return a.transact(
+            session -> {
+              var notices = new ArrayList<String>();
+              for (String statement : statements) {
+                session.execute(statement);
+                Stream.ofNullable(session.takeNotice()).forEach(notices::add);
+              }
+              return notices;
+            })
+        .value();
+  }
+
+  private void writeConcurrently() {
+    run(b, "INSERT INTO t VALUES (4, 'd', 4)", "UPDATE t SET n = 9 WHERE id = 1");
+    run(b, "DELETE FROM t WHERE id = 2");
+  }
+
+  private void assertOnAll(String query, String expected) {
+    group.open();
+    group.syncAll();
+    group.all().forEach(replica -> assertThat(text(replica, query)).isEqualTo(expected));
+  }
+
+  @Test
+  void concurrentInsertUpdateAndDeleteSurvive() {
+    writeConcurrently();
+
+    assertThat(migrate(rebuild(SAME_COLUMNS, "* FROM t"))).isEmpty();
+
+    assertOnAll(ROWS, "1,a,9 3,null,3 4,d,4");
+    assertOnAll("SELECT name FROM pragma_table_info('t') WHERE \"notnull\" AND NOT pk", "n");
+    assertOnAll(DISCARDS, "");
+  }
+
+  @Test
+  void onlyChangedCellsAreSent() {
+    String[] statements =
+        rebuild(SAME_COLUMNS, "id, ifnull(name, 'c'), n FROM t WHERE id > 1")
+            .toArray(String[]::new);
+
+    List<Change> changes =
+        run(a, statements).stream()
+            .flatMap(chunk -> ((Changeset.Full) chunk).changes().stream())
+            .filter(change -> !change.table().equals("__vg_schema"))
+            .toList();
+
+    assertThat(changes)
+        .extracting(change -> change.table() + "." + change.column())
+        .containsExactly("t." + Change.ROW, "t.name");
+    assertOnAll(ROWS, "2,b,2 3,c,3");
+  }
+
+  @Test
+  void tableThatWasRenamedFirstIsKept() {
+    writeConcurrently();
+
+    List<String> notices =
+        migrate(
+            List.of(
+                "ALTER TABLE t RENAME TO old",
+                "CREATE TABLE t(" + SAME_COLUMNS + ")",
+                "CREATE INDEX by_n ON t(n)",
+                "INSERT INTO t SELECT * FROM old",
+                "DROP TABLE old"));
+
+    assertThat(notices).isEmpty();
+    assertOnAll(ROWS, "1,a,9 3,null,3 4,d,4");
+    assertOnAll("SELECT name FROM pragma_index_list('t')", "by_n");
+  }
+
+  @Test
+  void columnThatIsCopiedUnderAnotherNameIsRenamed() {
+    writeConcurrently();
+
+    migrate(rebuild("key INTEGER PRIMARY KEY, title TEXT, n INT", "id, name, n FROM t"));
+
+    assertOnAll("SELECT key, title FROM t ORDER BY key", "1,a 3,null 4,d");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"n, id, name", "id, added, name, n"})
+  void allNodesGetTheNewOrderOfColumns(String order) {
+    String columns =
+        order
+            .replace("id", "id INTEGER PRIMARY KEY")
+            .replace("name", "name TEXT")
+            .replaceFirst("\\bn\\b", "n INT");
+
+    migrate(rebuild(columns, order.replace("added", "7") + " FROM t"));
+
+    assertOnAll("SELECT group_concat(name, ', ') FROM pragma_table_info('t')", order);
+  }
+
+  @Test
+  void conversionIsAnnouncedAndTheLossOfADroppedColumnIsRecorded() {
+    run(b, "INSERT INTO t VALUES (4, 'd', 4)");
+
+    assertThat(migrate(rebuild("id INTEGER PRIMARY KEY, cents INT", "id, n * 100 FROM t")))
+        .singleElement()
+        .asString()
+        .contains("(cents)");
+
+    assertOnAll(ROWS, "1,100 2,200 3,300 4,null");
+    assertThat(text(b, DISCARDS + " ORDER BY 2")).isEqualTo("drop,n,4 drop,name,d");
+  }
+
+  @Test
+  void copyWithOtherKeysReplacesTheTableAndWarns() {
+    run(b, "UPDATE t SET n = 9 WHERE id = 2");
+
+    assertThat(migrate(rebuild(SAME_COLUMNS, "id + 1, name, n FROM t")))
+        .singleElement()
+        .asString()
+        .contains("replaces a dropped table");
+
+    assertOnAll(ROWS, "2,a,1 3,b,2 4,null,3");
+    assertThat(text(b, DISCARDS)).isEqualTo("delete,n,9");
+  }
+
+  @Test
+  void rebuildInSeveralTransactionsWarns() {
+    List<String> steps = rebuild(SAME_COLUMNS, "* FROM t");
+    steps.subList(1, 4).forEach(step -> run(a, step));
+
+    assertThat(migrate(steps.subList(4, 5))).singleElement().asString().contains("one transaction");
+  }
+
+  @Test
+  void dropWithForeignKeysOnStillCascades() {
+    run(
+        a,
+        "CREATE TABLE c(id INTEGER PRIMARY KEY, t INT REFERENCES t ON DELETE CASCADE)",
+        "INSERT INTO c VALUES (1, 1)");
+
+    assertThat(migrate(rebuild(SAME_COLUMNS, "* FROM t").subList(1, 5))).hasSize(1);
+
+    assertOnAll("SELECT count(*) FROM c", "0");
+  }
+
+  @Test
+  void foreignKeysOfChildrenAndOfTheTableItselfKeepWorking() {
+    run(
+        a,
+        "CREATE TABLE c(id INTEGER PRIMARY KEY, t INT REFERENCES t ON DELETE CASCADE)",
+        "INSERT INTO c VALUES (1, 1), (2, 2), (3, 3)");
+    migrate(
+        rebuild(
+            "id INTEGER PRIMARY KEY, n INT REFERENCES new_t ON DELETE CASCADE",
+            "id, min(n, 2) FROM t"));
+    group.syncAll();
+
+    run(b, "DELETE FROM t WHERE id = 2");
+
+    assertOnAll("SELECT id FROM c", "1");
+  }
+
+  @Test
+  void writeBetweenTheDropAndTheRenameIsKept() {
+    var statements = new ArrayList<>(rebuild(SAME_COLUMNS, "* FROM t"));
+    statements.add(4, "DELETE FROM new_t WHERE id = 1");
+
+    assertThat(migrate(statements)).hasSize(1);
+
+    assertOnAll(ROWS, "2,b,2 3,null,3");
+  }
+
+  @Test
+  void rollbackToASavepointInsideARebuildKeepsBothTables() {
+    List<String> steps = rebuild(SAME_COLUMNS, "* FROM t");
+    a.transact(
+        session -> {
+          steps.subList(0, 3).forEach(session::execute);
+          session.savepoint("copied");
+          steps.subList(3, 5).forEach(session::execute);
+          session.rollbackTo("copied");
+          return true;
+        });
+
+    assertOnAll("SELECT count(*) FROM t JOIN new_t USING (id)", "3");
+  }
+
+  @Test
+  void valueThatHadAPlaceholderIsKept() {
+    run(a, "CREATE UNIQUE INDEX once ON t(name)");
+    group.syncAll();
+    run(a, "INSERT INTO t VALUES (4, 'same', 4)");
+    run(b, "INSERT INTO t VALUES (5, 'same', 5)");
+    group.syncAll();
+
+    migrate(rebuild(SAME_COLUMNS, "* FROM t"));
+
+    assertOnAll("SELECT name FROM t WHERE id > 3", "same same");
+  }
+
+  @Test
+  void twoNodesThatRunTheSameRebuildEndWithOneTable() {
+    writeConcurrently();
+    List<String> statements = rebuild(SAME_COLUMNS, "* FROM t");
+
+    migrate(statements);
+    run(b, statements.toArray(String[]::new));
+
+    assertOnAll(ROWS, "1,a,9 3,null,3 4,d,4");
+  }
+
+  @Test
+  void triggersOfTheTableAreDroppedOnlyWhereItIsRebuilt() {
+    String trigger = "CREATE TRIGGER noted AFTER UPDATE ON t BEGIN SELECT 1; END";
+    String triggers = "SELECT count(*) FROM sqlite_schema WHERE name = 'noted'";
+    run(a, trigger);
+    run(b, trigger);
+
+    migrate(rebuild(SAME_COLUMNS, "* FROM t"));
+    group.syncAll();
+
+    assertThat(text(a, triggers) + text(b, triggers)).isEqualTo("01");
+  }
+
+  static LongStream seeds() {
+    return LongStream.rangeClosed(1, 20);
+  }
+
+  @Tag("long")
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void randomRebuildsHaveTheResultsOfSqlite(long seed) {
+    var random = new Random(seed);
+    var trace = new ArrayList<List<String>>();
+    try (Connection sqlite = Connection.openMemory()) {
+      sqlite.exec(CREATE + ";" + INSERT);
+      for (int step = 0; step < 8; step++) {
+        List<String> columns = sqlite.query("SELECT name FROM pragma_table_info('t')").texts();
+        List<String> statements = randomTransaction(columns, random);
+        if (tryRun(sqlite, statements)) {
+          trace.add(statements);
+          assertThat(migrate(statements)).as("%s", trace).noneMatch(it -> it.contains("replaces"));
+          if (random.nextBoolean()) {
+            group.syncAll();
+          }
+          assertThat(dump(a.connection())).as("%s", trace).isEqualTo(dump(sqlite));
+        }
+      }
+      group.open();
+      group.syncAll();
+      for (Replica replica : group.all()) {
+        assertThat(dump(replica.connection())).as("%s", trace).isEqualTo(dump(sqlite));
+        assertThat(text(replica, "SELECT count(*) FROM sqlite_schema WHERE name = 'new_t'"))
+            .isEqualTo("0");
+      }
+    }
+  }
+
+  private static List<String> randomTransaction(List<String> before, Random random) {
+    var names = new ArrayList<>(List.of("name", "n", "x", "y"));
+    Collections.shuffle(names, random);
+    var definitions = new ArrayList<>(List.of("id INTEGER PRIMARY KEY"));
+    var written = new ArrayList<>(List.of("id"));
+    var values = new ArrayList<>(List.of("id"));
+    for (String name : names.subList(0, 1 + random.nextInt(names.size()))) {
+      definitions.add(
+          name
+              + anyOf(random, " TEXT", " INT", " REAL", "", " TEXT COLLATE NOCASE")
+              + anyOf(random, "", "", " DEFAULT 5", " DEFAULT '007'")
+              + anyOf(random, "", "", "", " NOT NULL", " UNIQUE", " CHECK (id > 0)"));
+      String source =
+          before.contains(name) && random.nextInt(4) > 0
+              ? name
+              : before.get(random.nextInt(before.size()));
+      if (random.nextInt(5) > 0) {
+        written.add(name);
+        values.add(
+            anyOf(random, "%s", "%s", "%s", "ifnull(%s, id)", "upper(%s)", "nullif(%s, 2)")
+                .formatted(source));
+      }
+    }
+    return List.of(
+        "CREATE TABLE new_t(" + String.join(", ", definitions) + ")",
+        "INSERT INTO new_t(%s) SELECT %s FROM t WHERE id <> %d"
+            .formatted(String.join(", ", written), String.join(", ", values), random.nextInt(12)),
+        "DROP TABLE t",
+        "ALTER TABLE new_t RENAME TO t",
+        "INSERT OR IGNORE INTO t(id, %s) VALUES (%d, %s)"
+            .formatted(
+                names.getFirst(), random.nextInt(1, 9), anyOf(random, "'08'", "2.0", "NULL")));
+  }
+
+  private static String anyOf(Random random, String... choices) {
+    return choices[random.nextInt(choices.length)];
+  }
+
+  private static boolean tryRun(Connection sqlite, List<String> statements) {
+    try {
+      sqlite.exec("BEGIN;" + String.join(";", statements) + ";COMMIT");
+      return true;
+    } catch (SqliteException e) {
+      assertThat(e.isConstraint()).as(e.message()).isTrue();
+      sqlite.exec("ROLLBACK");
+      return false;
+    }
+  }
+
+  /// Returns the columns in their order, each with its values and their types.
+  private static List<String> dump(Connection connection) {
+    return connection.query("SELECT name FROM pragma_table_info('t')").texts().stream()
+        .map(
+            name ->
+                name + connection.query("SELECT quote(" + name + ") FROM t ORDER BY id").texts())
+        .toList();
+  }
+}
