@@ -7,6 +7,7 @@ import dev.verdigris.crr.tables.RowKey;
 import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.sql.Name;
 import dev.verdigris.sqlite.Connection;
+import dev.verdigris.sqlite.SqliteException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -382,7 +383,10 @@ public final class ClusterSchema {
     try {
       rebuild.run(name);
       converted = rebuild.convertedColumns();
-    } catch (SchemaException _) {
+    } catch (SchemaException | SqliteException e) {
+      if (e instanceof SqliteException failure && (failure.isFatal() || failure.isInterrupted())) {
+        throw e;
+      }
       engine.rollbackTo(ORIGIN);
       engine.onSchemaRollback();
     }

@@ -252,6 +252,41 @@ class TableRebuildTest {
     assertOnAll("SELECT name FROM t WHERE id > 3", "same same");
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "(a TEXT COLLATE NOCASE, b INT, v TEXT, PRIMARY KEY (a, b)) WITHOUT ROWID",
+        "(a TEXT, b INT, v ANY, PRIMARY KEY (a COLLATE NOCASE, b)) STRICT",
+        "(a TEXT PRIMARY KEY, b INT, v TEXT, twice AS (2 * b) STORED)",
+        "(a TEXT UNIQUE, b INTEGER PRIMARY KEY AUTOINCREMENT, v TEXT DEFAULT CURRENT_TIMESTAMP)"
+      })
+  void tablesWithOtherKeysAndOptionsAreKept(String definition) {
+    b.apply(run(a, "CREATE TABLE u" + definition, "INSERT INTO u VALUES ('Old', 1, '007')"));
+    run(b, "INSERT INTO u VALUES ('New', 2, 'x')");
+
+    List<String> notices =
+        migrate(
+            List.of(
+                "CREATE TABLE new_u" + definition.replaceFirst("\\(", "(added INT DEFAULT 1, "),
+                "INSERT INTO new_u(a, b, v) SELECT u.a, u.b, u.v FROM u",
+                "DROP TABLE u",
+                "ALTER TABLE new_u RENAME TO u"));
+
+    assertThat(notices).isEmpty();
+    assertOnAll("SELECT added, a, b, v FROM u ORDER BY b", "1,Old,1,007 1,New,2,x");
+  }
+
+  @Test
+  void keysAreStillGeneratedAfterARebuild() {
+    migrate(rebuild(SAME_COLUMNS, "* FROM t"));
+    group.syncAll();
+
+    run(a, "INSERT INTO t(n) VALUES (4)");
+    run(b, "INSERT INTO t(n) VALUES (5)");
+
+    assertOnAll("SELECT count(*) FROM t", "5");
+  }
+
   @Test
   void twoNodesThatRunTheSameRebuildEndWithOneTable() {
     writeConcurrently();
