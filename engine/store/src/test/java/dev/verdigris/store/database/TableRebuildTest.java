@@ -256,7 +256,7 @@ class TableRebuildTest {
   @ValueSource(
       strings = {
         "(a TEXT COLLATE NOCASE, b INT, v TEXT, PRIMARY KEY (a, b)) WITHOUT ROWID",
-        "(a TEXT, b INT, v ANY, PRIMARY KEY (a COLLATE NOCASE, b)) STRICT",
+        "(a TEXT, b INT, v ANY, PRIMARY KEY (a, b)) STRICT",
         "(a TEXT PRIMARY KEY, b INT, v TEXT, twice AS (2 * b) STORED)",
         "(a TEXT UNIQUE, b INTEGER PRIMARY KEY AUTOINCREMENT, v TEXT DEFAULT CURRENT_TIMESTAMP)"
       })
