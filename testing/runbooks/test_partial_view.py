@@ -87,6 +87,6 @@ def test_node_that_skips_a_row_answers_lookups_but_renders_no_template(cluster: 
     assert "not_caught_up" in str(small.health()["problems"])
     assert not small.rendered.exists()
 
-    large.execute("UPDATE items SET name = 'short' WHERE id = 1")
+    large.execute("DELETE FROM items WHERE id = 1")
     await_true("the template", small.rendered.exists)
-    assert small.rendered.read_text() == "short skipped too "
+    assert small.rendered.read_text() == "skipped too "

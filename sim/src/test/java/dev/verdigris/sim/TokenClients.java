@@ -107,7 +107,8 @@ final class TokenClients implements AutoCloseable {
   }
 
   private String nextStatement() {
-    int hotRow = firstId + Math.min(random.nextInt(ROWS), random.nextInt(ROWS));
+    int anyRow = random.nextInt(ROWS);
+    int hotRow = firstId + Math.min(anyRow, random.nextInt(ROWS));
     String value = "'v" + ++statements + "'";
     String column = random.nextBoolean() ? "name" : "note";
     return switch (statements <= ROWS ? 0 : random.nextInt(10)) {

@@ -97,8 +97,8 @@ final class TokenClient {
       return;
     }
     // Of two writes the later one, since a node that has missed some lacks the recent ones.
-    Write write =
-        writes.get(Math.max(random.nextInt(writes.size()), random.nextInt(writes.size())));
+    int candidate = random.nextInt(writes.size());
+    Write write = writes.get(Math.max(candidate, random.nextInt(writes.size())));
     var session = node.client().newSession();
     session.positions().add(write.token());
     var seen = new long[1];
