@@ -118,10 +118,11 @@ final class Revalidator {
       return current.endpointHash() == listed.endpointHash() ? null : current;
     }
     // A node that has lost its registrations restores them from its rows, once it has those.
-    boolean isGone =
-        directory.isCaughtUp()
-            && directory.isOwner(ring.self().actor())
-            && !directory.instancesOf(ring.self().actor()).contains(listed.instance());
+    ActorId self = ring.self().actor();
+    boolean hasRow =
+        directory.instancesOf(self).contains(listed.instance())
+            && !directory.followsHost(self, listed.instance());
+    boolean isGone = directory.isCaughtUp() && directory.isOwner(self) && !hasRow;
     return isGone ? new Registration(listed.instance(), false, 0) : null;
   }
 }

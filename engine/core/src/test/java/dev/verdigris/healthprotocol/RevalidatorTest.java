@@ -99,6 +99,14 @@ class RevalidatorTest implements DirectoryWithoutProbes {
   }
 
   @Test
+  void ownerWithdrawsARegistrationWhoseIdAQueryHasTakenOver() {
+    announcePresence();
+
+    assertThat(answerTo("from-a-query"))
+        .containsExactly(new Registration("from-a-query", false, 0));
+  }
+
+  @Test
   void startingOwnerAnnouncesNothing() {
     assertThat(answerTo("web")).isEmpty();
   }
@@ -162,6 +170,11 @@ class RevalidatorTest implements DirectoryWithoutProbes {
 
   @Override
   public Set<String> instancesOf(ActorId owner) {
-    return Set.of("only-a-row");
+    return Set.of("only-a-row", "from-a-query");
+  }
+
+  @Override
+  public boolean followsHost(ActorId owner, String instance) {
+    return instance.equals("from-a-query");
   }
 }
