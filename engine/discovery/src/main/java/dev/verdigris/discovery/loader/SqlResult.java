@@ -9,6 +9,7 @@ import dev.verdigris.discovery.environment.Environment;
 import dev.verdigris.discovery.environment.ResultListener;
 import dev.verdigris.discovery.environment.SkippedRows;
 import dev.verdigris.discovery.model.Instance;
+import dev.verdigris.discovery.model.NodeView;
 import dev.verdigris.discovery.model.Service;
 import dev.verdigris.discovery.model.SqlInstance;
 import java.util.BitSet;
@@ -178,11 +179,23 @@ final class SqlResult {
         skipped.log(
             List.of(key.node(), key.id()),
             "another row has the same node and id; make the id unique on its node");
-      } else if (chosen.containsKey(key) && catalog.node(key.node()) == null) {
-        skipped.log(List.of(key.node(), key.id()), "the catalog has no node with this name yet");
+      } else if (chosen.containsKey(key)) {
+        logIfNodeIsUnknown(key);
       }
     }
     return keys;
+  }
+
+  /// A lookup of a node ignores case, but a row belongs only to the node that is spelled like it.
+  private void logIfNodeIsUnknown(InstanceKey key) {
+    NodeView node = catalog.node(key.node());
+    if (node == null || !node.name().equals(key.node())) {
+      skipped.log(
+          List.of(key.node(), key.id()),
+          node == null
+              ? "the catalog has no node with this name yet"
+              : "the catalog spells this node " + node.name());
+    }
   }
 
   @Nullable SqlInstance get(InstanceKey key) {
