@@ -31,6 +31,9 @@ public final class IsolationDetector {
   private Moment lastLoss = Moment.START;
   private boolean isIsolated;
 
+  /// Creates a detector that has lost no member.
+  public IsolationDetector() {}
+
   public void addLost(ActorId member, Moment now) {
     closeOldOutage(now);
     firstLoss = lost.isEmpty() ? now : firstLoss;

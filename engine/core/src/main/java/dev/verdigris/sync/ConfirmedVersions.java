@@ -12,6 +12,8 @@ public final class ConfirmedVersions {
   private RangeSet confirmed = RangeSet.EMPTY;
   private boolean hasPeerState;
 
+  ConfirmedVersions() {}
+
   /// Records all the local versions that a peer has.
   void onPeerState(RangeSet stored) {
     hasPeerState = true;
