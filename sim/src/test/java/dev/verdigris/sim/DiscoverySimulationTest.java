@@ -63,6 +63,13 @@ class DiscoverySimulationTest {
     assertThat(DiscoveryRun.runLarge(seed).required()).isPositive();
   }
 
+  /// A node that cannot send hears an owner return, after it has ceased to count as isolated.
+  @Test
+  @Tag("long")
+  void ownerWhoseAnnouncementIsOverdueIsTestedBeforeItsRowsCount() {
+    assertThat(DiscoveryRun.run(710_825).required()).isPositive();
+  }
+
   /// A few other seeds, as in a replay, need not cross them all.
   @AfterAll
   static void seedsCrossEveryThreshold() {

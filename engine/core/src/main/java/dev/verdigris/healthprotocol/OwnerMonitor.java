@@ -588,6 +588,13 @@ final class OwnerMonitor implements Sweep.Owners {
               || now.isAfter(outage.returnedAt.plus(wait));
       setMember(awaited, owner.actor, !isSupervising);
       if (!isSupervising) {
+        if (owner.hasAnnounced
+            && !trigger.isEnabled()
+            && now.isAfter(outage.returnedAt.plus(wait.dividedBy(2)))) {
+          var _ =
+              localProber.watch(
+                  member); // the announcement may be overdue because this node cannot send
+        }
         return;
       }
       outage.end(unsettled(owner, outage, log, now), owner.status, member.generation(), now);
