@@ -78,7 +78,10 @@ record DataEndpoints(Store store) {
         }
         Relation owner = relations.get(text(rows, 2));
         if (owner != null) {
-          owner.statements().add(text(rows, 3));
+          // The table behind the view of hosts is internal.
+          boolean isHosts =
+              name.equals(SqlNames.HOSTS_VIEW) && text(rows, 3).endsWith(SqlNames.HOSTS);
+          owner.statements().add(isHosts ? "-- This view is built in" : text(rows, 3));
         }
       }
     }
