@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -53,7 +54,8 @@ final class DiscoveryLiveQuery implements CatalogStore.Follower {
         }
       }
     }
-    gone.forEach(values -> changes.add(new Row(rowIds.remove(values), null, false)));
+    gone.forEach(
+        values -> changes.add(new Row(Objects.requireNonNull(rowIds.remove(values)), null, false)));
     if (!hasResult) {
       listener.onColumns(columns);
     }
