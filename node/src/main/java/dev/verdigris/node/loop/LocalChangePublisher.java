@@ -142,7 +142,7 @@ public final class LocalChangePublisher {
               public void accept(Changeset changeset) {
                 if (changeset instanceof Changeset.Full chunk
                     && chunk.isFitForBroadcast()
-                    && (!job.lastChunkOnly() || chunk.seqs().last().equals(chunk.lastSeq()))) {
+                    && (!job.lastChunkOnly() || isFitForRebroadcast(chunk))) {
                   try {
                     inbox.putLocalChunk(chunk);
                   } catch (InterruptedException _) {
@@ -152,6 +152,12 @@ public final class LocalChangePublisher {
                 }
               }
             });
+  }
+
+  /// An old version may be empty because its tombstones were collected. A stale peer would then count it
+  /// as applied, although it has kept the rows.
+  private static boolean isFitForRebroadcast(Changeset.Full chunk) {
+    return chunk.seqs().last().equals(chunk.lastSeq()) && !chunk.changes().isEmpty();
   }
 
   /// Returns how many commits were not broadcast because the queue was full or they could not be

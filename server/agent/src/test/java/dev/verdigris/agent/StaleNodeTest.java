@@ -121,6 +121,16 @@ class StaleNodeTest {
           .atMost(TIMEOUT)
           .until(() -> cluster.agent(1).node().problems().has(ProblemCode.STALE));
       assertThat(ProblemCode.STALE.isCritical()).isTrue();
+      // A node that claimed the deleting version would make its peer restore the deleted rows.
+      ActorId peer = cluster.agent(0).actor();
+      await()
+          .during(Duration.ofSeconds(1))
+          .atMost(Duration.ofSeconds(10))
+          .until(
+              () -> {
+                var versions = cluster.agent(1).store().storedVersionVector().get(peer);
+                return versions != null && versions.head().value() == 1;
+              });
       peerProblems.clear(ProblemCode.CORRUPT_DATABASE);
       awaitRows(cluster.agent(0), "1a,3b,4b");
     }
