@@ -318,6 +318,53 @@ def test_kept_sockets_follow_the_configuration(service: Service, tmp_path: Path)
     await_equal(lambda: service.stored, {})
 
 
+@pytest.mark.usefixtures("network_namespace")
+def test_wildcard_address_answers_from_the_queried_address(
+    service: Service, tmp_path: Path
+) -> None:
+    early, late = "192.0.2.1", "192.0.2.2"
+
+    def ip(arguments: str) -> None:
+        subprocess.run(["ip", *arguments.split()], check=True)
+
+    def send_query(address: str) -> socket.socket:
+        """A wildcard socket would respond from 127.0.0.1, which this client does not accept."""
+        client = socket.socket(type=socket.SOCK_DGRAM)
+        client.settimeout(ANSWER_SECONDS)
+        client.bind(("127.0.0.1", 0))
+        client.connect((address, DNS_PORT))
+        client.send(dns.message.make_query("web.service.consul", "A").to_wire())
+        return client
+
+    def is_answered(client: socket.socket) -> bool:
+        with client:
+            return INSTANCE in str(dns.message.from_wire(client.recv(4096)))
+
+    # Like a bridge without containers, this interface has no carrier.
+    ip("link add bridge0 up type veth peer name container0")
+    ip(f"address add {early}/32 dev bridge0")
+    configure(tmp_path, "0.0.0.0")
+    service.start()
+    assert is_answered(send_query(early))
+    assert is_answered(send_query("127.0.1.1"))
+
+    ip(f"address add {late}/32 dev bridge0")
+    assert lookup(late), "a new address is never refused"
+    ip(f"address delete {early}/32 dev bridge0")
+    await_true("the new socket", lambda: f"udp-{DNS_PORT}-{late}" in service.stored)
+    await_true("the release", lambda: f"udp-{DNS_PORT}-{early}" not in service.stored)
+
+    service.stop(signal.SIGTERM)
+    waiting = send_query(late)
+    service.start()
+    assert is_answered(waiting)
+
+    for address in late, "0.0.0.0":
+        configure(tmp_path, address)
+        subprocess.run(verdigris(tmp_path, "reload"), check=True)
+        assert is_answered(send_query(late))
+
+
 def test_first_process_of_a_container_waits_for_an_address_and_reaps_orphans(
     tmp_path: Path,
 ) -> None:

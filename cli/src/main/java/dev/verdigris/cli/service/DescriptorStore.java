@@ -85,7 +85,7 @@ final class DescriptorStore implements SocketStore {
     }
     String prefix =
         (channel instanceof DatagramChannel ? "udp-" : "tcp-") + address.getPort() + "-";
-    String name = prefix + address.getAddress().getHostAddress().replace(':', '_');
+    String name = prefix + hostPart(address);
     Kept kept = sockets.get(name);
     if (kept != null && kept.isUnused()) {
       InetSocketAddress bound = adopt(channel, address, kept.descriptor());
@@ -107,6 +107,17 @@ final class DescriptorStore implements SocketStore {
   @Override
   public synchronized void releaseUnused() {
     var _ = releaseUnused((_, _) -> true);
+  }
+
+  @Override
+  public synchronized void releaseUnusedAt(InetSocketAddress address) {
+    String suffix = "-" + address.getPort() + "-" + hostPart(address);
+    var _ = releaseUnused((name, _) -> name.endsWith(suffix));
+  }
+
+  /// A name in the store cannot contain a colon.
+  private static String hostPart(InetSocketAddress address) {
+    return address.getAddress().getHostAddress().replace(':', '_');
   }
 
   /// Starts a thread that releases each socket that stays unused for about `holdMax`, as when a start

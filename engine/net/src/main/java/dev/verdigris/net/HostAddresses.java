@@ -10,6 +10,7 @@ import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -22,9 +23,19 @@ public final class HostAddresses {
   ///
   /// @throws SocketException if the operating system cannot list the interfaces
   public static Set<InetAddress> current() throws SocketException {
+    return ofInterfaces(HostAddresses::isUp);
+  }
+
+  /// Like [#current], but includes the interfaces that are down, such as a bridge without containers.
+  public static Set<InetAddress> assigned() throws SocketException {
+    return ofInterfaces(_ -> true);
+  }
+
+  private static Set<InetAddress> ofInterfaces(Predicate<NetworkInterface> filter)
+      throws SocketException {
     var found = new LinkedHashSet<InetAddress>();
     for (NetworkInterface each : Collections.list(NetworkInterface.getNetworkInterfaces())) {
-      if (isUp(each)) {
+      if (filter.test(each)) {
         each.inetAddresses()
             .filter(HostAddresses::canBeAdvertised)
             .map(HostAddresses::withoutInterface)

@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The listening sockets: one, or one per local address if the bind address is the wildcard.
+/// The UDP sockets of a server: one, or one per local address if the bind address is the wildcard.
 ///
 /// A single wildcard socket cannot report which address a packet arrived at. Its response would
 /// leave from the address that the kernel prefers, and a peer that dialed another address would
@@ -25,25 +25,33 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A background thread detects added and removed addresses. Thread-safe.
 @SuppressWarnings("FutureReturnValueIgnored") // a failure to close a socket needs no action
-final class Listeners {
+public final class Listeners {
   /// How often the host's addresses are polled, and so how long a new address may be unreachable.
   static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
 
   /// Further addresses get no socket, and a warning is logged.
   static final int SOCKETS_MAX = 256;
 
+  private static final String GOSSIP_KEY = "gossip.bind_addr";
+
   private static final System.Logger LOG = System.getLogger(Listeners.class.getName());
 
   /// Opens a socket and installs its handlers.
-  interface Binder {
+  public interface Binder {
     Channel bind(InetSocketAddress address) throws IOException, InterruptedException;
+
+    /// Closes the socket of an address that the host no longer has.
+    default void unbind(InetSocketAddress address, Channel socket) {
+      socket.close();
+    }
   }
 
   /// Lists the addresses of this host.
-  interface Host {
+  public interface Host {
     Set<InetAddress> addresses() throws SocketException;
   }
 
+  private final String key;
   private final InetSocketAddress address;
   private final Binder binder;
   private final Host host;
@@ -52,27 +60,43 @@ final class Listeners {
   private boolean warnedOfLimit;
   private @Nullable Thread poller;
 
-  private Listeners(InetSocketAddress address, Binder binder, Host host) {
+  private Listeners(String key, InetSocketAddress address, Binder binder, Host host) {
+    this.key = key;
     this.address = address;
     this.binder = binder;
     this.host = host;
   }
 
+  /// Opens the sockets of the gossip transport.
+  ///
   /// @param host polled if `address` is the wildcard address
   /// @throws IOException if the port is in use or the address is not local
   static Listeners open(InetSocketAddress address, Binder binder, Host host)
       throws IOException, InterruptedException {
     if (!address.getAddress().isAnyLocalAddress()) {
       Channel only = binder.bind(address);
-      var listeners = new Listeners((InetSocketAddress) only.localAddress(), binder, host);
+      var listeners =
+          new Listeners(GOSSIP_KEY, (InetSocketAddress) only.localAddress(), binder, host);
       listeners.open.put(address.getAddress(), only);
       return listeners;
     }
-    var listeners = new Listeners(withFreePort(address), binder, host);
-    listeners.refresh();
-    if (listeners.open.isEmpty()) {
+    Listeners listeners = onEachAddress(GOSSIP_KEY, withFreePort(address), binder, host);
+    if (listeners.isEmpty()) {
+      listeners.close(Duration.ZERO);
       throw new IOException("cannot bind UDP " + address + ": this host has no address");
     }
+    return listeners;
+  }
+
+  /// Keeps a socket open on each address of `host`. One that cannot be bound is tried at each poll.
+  ///
+  /// @param key the configuration key of `wildcard`, for the log
+  /// @param wildcard with a port other than 0
+  public static Listeners onEachAddress(
+      String key, InetSocketAddress wildcard, Binder binder, Host host)
+      throws InterruptedException {
+    var listeners = new Listeners(key, wildcard, binder, host);
+    listeners.refresh();
     listeners.started = true;
     listeners.poller = Thread.ofVirtual().name("addresses").start(listeners::pollAddresses);
     return listeners;
@@ -84,11 +108,7 @@ final class Listeners {
       return new InetSocketAddress(address.getAddress(), probe.getLocalPort());
     } catch (SocketException inUse) {
       throw new IOException(
-          "cannot bind UDP "
-              + address
-              + ": "
-              + FailureReason.of(inUse)
-              + "; check gossip.bind_addr",
+          "cannot bind UDP " + address + ": " + FailureReason.of(inUse) + "; check " + GOSSIP_KEY,
           inUse);
     }
   }
@@ -101,6 +121,10 @@ final class Listeners {
   /// Returns the socket that listens at `local`, or null if there is none.
   synchronized @Nullable Channel socketAt(InetAddress local) {
     return open.get(local);
+  }
+
+  private synchronized boolean isEmpty() {
+    return open.isEmpty();
   }
 
   /// Applies `action` to each open socket.
@@ -116,10 +140,12 @@ final class Listeners {
             each -> {
               boolean gone = !present.contains(each.getKey());
               if (gone) {
-                each.getValue().close();
+                binder.unbind(
+                    new InetSocketAddress(each.getKey(), address.getPort()), each.getValue());
                 LOG.log(
                     Level.INFO,
-                    "closed the gossip socket of a removed address address={0}",
+                    "closed the socket of a removed address key={0} address={1}",
+                    key,
                     each.getKey().getHostAddress());
               }
               return gone;
@@ -136,12 +162,14 @@ final class Listeners {
       open.put(each, binder.bind(new InetSocketAddress(each, address.getPort())));
       LOG.log(
           started ? Level.INFO : Level.DEBUG,
-          "listening for peers address={0}",
+          "listening on a new address key={0} address={1}",
+          key,
           each.getHostAddress());
     } catch (IOException notYet) { // for example during IPv6 duplicate address detection
       LOG.log(
           Level.DEBUG,
-          "cannot listen for peers yet address={0} reason={1}",
+          "cannot listen on a new address yet key={0} address={1} reason={2}",
+          key,
           each.getHostAddress(),
           FailureReason.of(notYet));
     }
@@ -166,9 +194,10 @@ final class Listeners {
       LOG.log(
           Level.WARNING,
           "too many local addresses to listen on all addresses={0,number,#} limit={1}; set"
-              + " gossip.bind_addr to the address that peers use",
+              + " {2} to the address that is used",
           all.size(),
-          SOCKETS_MAX);
+          SOCKETS_MAX,
+          key);
     }
     var selected = new LinkedHashSet<InetAddress>(open.keySet());
     selected.retainAll(all);
@@ -188,7 +217,7 @@ final class Listeners {
   }
 
   /// Closes all sockets. Blocks for at most `timeout`.
-  void close(Duration timeout) throws InterruptedException {
+  public void close(Duration timeout) throws InterruptedException {
     if (poller != null) {
       poller.interrupt();
       poller.join();

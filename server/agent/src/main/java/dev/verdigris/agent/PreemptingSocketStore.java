@@ -23,4 +23,9 @@ record PreemptingSocketStore(SocketStore store, TcpPort gossipPort) implements S
   public void releaseUnused() {
     store.releaseUnused();
   }
+
+  @Override
+  public void releaseUnusedAt(InetSocketAddress address) {
+    store.releaseUnusedAt(address);
+  }
 }

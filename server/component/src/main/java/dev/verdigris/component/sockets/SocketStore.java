@@ -27,6 +27,9 @@ public interface SocketStore {
 
         @Override
         public void releaseUnused() {}
+
+        @Override
+        public void releaseUnusedAt(InetSocketAddress address) {}
       };
 
   /// Binds a new TCP server channel or UDP channel, which is not registered with a selector yet. If a
@@ -37,4 +40,7 @@ public interface SocketStore {
 
   /// Closes the kept sockets that no open channel uses, so that their clients are refused.
   void releaseUnused();
+
+  /// Like [#releaseUnused], for one address.
+  void releaseUnusedAt(InetSocketAddress address);
 }

@@ -19,14 +19,12 @@ import io.netty.channel.FixedRecvByteBufAllocator;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.socket.DatagramPacket;
-import io.netty.channel.socket.nio.NioDatagramChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 import io.netty.handler.flow.FlowControlHandler;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
-import java.nio.channels.DatagramChannel;
 import java.nio.channels.ServerSocketChannel;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -133,23 +131,23 @@ final class DnsServer implements AutoCloseable {
 
   private AddressSet.Open open(InetSocketAddress address) throws IOException {
     for (int attempt = 1; ; attempt++) {
-      ListeningChannels.Bound udp;
+      AddressSet.Open udp;
       try {
-        udp = bindUdp(address);
+        udp = new UdpSockets(channels, this::udpBootstrap).open(address);
       } catch (IOException failure) {
         throw bindFailure(address, "UDP", failure);
       }
-      var bound = new InetSocketAddress(address.getAddress(), udp.address().getPort());
+      InetSocketAddress bound = udp.address();
       try {
         ListeningChannels.Bound tcp = bindTcp(bound);
         return new AddressSet.Open(
             bound,
             () -> {
-              udp.close();
+              udp.close().run();
               tcp.close();
             });
       } catch (IOException failure) {
-        udp.close();
+        udp.close().run();
         if (address.getPort() != 0 || attempt == BIND_ATTEMPTS) {
           throw bindFailure(address, "TCP", failure);
         }
@@ -166,9 +164,8 @@ final class DnsServer implements AutoCloseable {
         cause);
   }
 
-  private ListeningChannels.Bound bindUdp(InetSocketAddress address) throws IOException {
-    Bootstrap bootstrap =
-        new Bootstrap()
+  private Bootstrap udpBootstrap() {
+ return         new Bootstrap()
             .group(eventLoop)
             .option(ChannelOption.SO_RCVBUF, UDP_RECEIVE_BUFFER_BYTES)
             .option(ChannelOption.WRITE_BUFFER_WATER_MARK, UDP_BACKLOG)
@@ -177,7 +174,6 @@ final class DnsServer implements AutoCloseable {
                 new FixedRecvByteBufAllocator(QUERY_BYTES_MAX)
                     .maxMessagesPerRead(DATAGRAMS_PER_READ))
             .handler(new UdpHandler());
-    return channels.open(bootstrap, DatagramChannel.open(), NioDatagramChannel::new, address);
   }
 
   private ListeningChannels.Bound bindTcp(InetSocketAddress address) throws IOException {

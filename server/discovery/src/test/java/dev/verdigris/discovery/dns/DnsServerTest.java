@@ -23,6 +23,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.xbill.DNS.Message;
 import org.xbill.DNS.Rcode;
 
@@ -110,14 +112,16 @@ class DnsServerTest {
     }
   }
 
-  @Test
-  void addressInUseIsReportedWithTheKeyToChange() throws IOException {
-    try (DnsServer server = start(NO_TIMEOUT)) {
+  @ParameterizedTest
+  @ValueSource(strings = {"127.0.0.1", "0.0.0.0"})
+  void addressInUseIsReportedWithTheKeyToChange(String host) throws IOException {
+    var addresses = List.of(new InetSocketAddress(host, 0));
+    try (DnsServer server = start(addresses, NO_TIMEOUT, CompletableFuture.completedFuture(null))) {
       assertThatThrownBy(
               () ->
                   start(server.addresses(), NO_TIMEOUT, CompletableFuture.completedFuture(null))
                       .close())
-          .hasMessageContainingAll(":" + address(server).getPort(), "discovery.dns_addr");
+          .hasMessageContainingAll(":" + address(server).getPort(), "UDP", "discovery.dns_addr");
     }
   }
 
