@@ -11,6 +11,7 @@ import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.DClass;
 import org.xbill.DNS.NSRecord;
@@ -45,7 +46,7 @@ record CatalogRecords(Name origin) {
       if (type == Type.SRV) {
         record = location(instance);
       } else {
-        record = hasAddress ? address(ip(instance, type), type) : alias(instance.address());
+        record = hasAddress ? address(ip(instance, type), type) : alias(hostAddress(instance));
       }
       if (record != null) {
         records.add(record.at(instance.node().name()));
@@ -57,8 +58,8 @@ record CatalogRecords(Name origin) {
   }
 
   /// Returns the main IP address, or the tagged one if only that has the family of `type`.
-  private static @Nullable InetAddress ip(Instance instance, int type) {
-    InetAddress main = instance.ip();
+  private @Nullable InetAddress ip(Instance instance, int type) {
+    InetAddress main = mainIp(instance);
     if (!lacksFamily(main, type)) {
       return main;
     }
@@ -66,7 +67,39 @@ record CatalogRecords(Name origin) {
     if (tagged != null) {
       return parseOrElse(tagged.address(), main);
     }
-    return instance.service().address().isEmpty() ? ip(instance.host(), type) : main;
+    return usesNodeAddress(instance) ? ip(instance.host(), type) : main;
+  }
+
+  private @Nullable InetAddress mainIp(Instance instance) {
+    return refersToItself(instance) ? instance.host().ip() : instance.ip();
+  }
+
+  private String hostAddress(Instance instance) {
+    return refersToItself(instance) ? instance.node().address() : instance.address();
+  }
+
+  private boolean usesNodeAddress(Instance instance) {
+    return instance.service().address().isEmpty() || refersToItself(instance);
+  }
+
+  /// Returns whether the address of an instance is a name `[TAG.]SERVICE.service[.DC]` that selects
+  /// this very instance. As an alias, it would never lead to an IP address.
+  private boolean refersToItself(Instance instance) {
+    Service service = instance.service();
+    Name name = instance.ip() == null ? Names.tryAbsolute(service.address()) : null;
+    if (name == null || !name.subdomain(origin)) {
+      return false;
+    }
+    List<String> labels = Names.labelsBelow(origin, name);
+    int kind = labels.lastIndexOf("service");
+    if (kind < 1 || !labels.get(kind - 1).equalsIgnoreCase(service.name())) {
+      return false;
+    }
+    String tag = String.join(".", labels.subList(0, kind - 1));
+    String datacenter = String.join(".", labels.subList(kind + 1, labels.size()));
+    String own = instance.node().datacenter();
+    return (tag.isEmpty() || service.hasTag(tag))
+        && Stream.of("", own, own + ".dc").anyMatch(datacenter::equalsIgnoreCase);
   }
 
   /// Does the same as [#ip(Instance, int)] for a node.
@@ -153,7 +186,7 @@ record CatalogRecords(Name origin) {
     if (target == null) {
       return null;
     }
-    InetAddress ip = instance.ip();
+    InetAddress ip = mainIp(instance);
     int weight = Math.clamp(instance.weight(), 0, SRV_WEIGHT_MAX);
     return Rdata.of(
             new SRVRecord(
@@ -162,12 +195,12 @@ record CatalogRecords(Name origin) {
   }
 
   private @Nullable Name target(Instance instance) {
-    InetAddress ip = instance.ip();
+    InetAddress ip = mainIp(instance);
     if (ip == null) {
-      return hostName(instance.address());
+      return hostName(hostAddress(instance));
     }
     Node node = instance.node();
-    Name nodeName = instance.service().address().isEmpty() ? nameOf(node) : null;
+    Name nodeName = usesNodeAddress(instance) ? nameOf(node) : null;
     return nodeName != null
         ? nodeName
         : nameOf(HexFormat.of().formatHex(ip.getAddress()), "addr", node.datacenter());

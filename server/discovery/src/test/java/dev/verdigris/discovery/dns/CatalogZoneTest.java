@@ -127,6 +127,28 @@ class CatalogZoneTest {
         .matches("SOA ns.consul. hostmaster.consul. \\d+ 3600 600 86400 0");
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "vault.service.consul, true",
+    "Vault.Service.Consul., true",
+    "vault.service.dc1.consul, true",
+    "vault.service.dc1.dc.consul, true",
+    "active.vault.service.consul, true",
+    "standby.vault.service.consul, false",
+    "vault.service.dc2.consul, false",
+    "other.service.consul, false",
+    "service.consul, false",
+    "vault.service.example, false"
+  })
+  void instanceWhoseAddressSelectsItselfResolvesToItsNode(String address, boolean isOwnName) {
+    dns.register("b", Service.of("vault", "vault", address, 8200, "active"));
+
+    assertThat(DnsFixture.records(dns.send("vault.service.consul", "A"), Section.ANSWER))
+        .containsExactly(isOwnName ? "A 10.0.0.2" : "CNAME " + address + ".");
+    assertThat(dns.lookup("vault.service.consul", "SRV"))
+        .isEqualTo("SRV 1 1 8200 " + (isOwnName ? "b.node.dc1.consul" : address) + ".");
+  }
+
   @Test
   void answerRepeatsTheSpellingOfTheQuestion() {
     Message response = dns.send("bLuE.wEb.service.CONSUL", "A");
