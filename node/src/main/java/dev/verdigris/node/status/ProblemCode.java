@@ -52,6 +52,9 @@ public enum ProblemCode {
   /// The query of a DNS zone fails, so the zone is not served.
   DNS_ZONE_FAILING(false),
 
+  /// A server in `discovery.dns_recursors` does not respond.
+  DNS_RECURSOR_FAILING(false),
+
   /// A query that defines services has no result, so lookups of those services fail.
   SQL_SERVICES_FAILING(false),
 

@@ -113,7 +113,7 @@ final class DnsFrontEnd implements Component<DnsConfig> {
     return started == null ? 0 : count.applyAsInt(started);
   }
 
-  /// Returns the problems of the SQL zones.
+  /// Returns the problems of the SQL zones and the recursors.
   List<NodeProblem> problems() {
     DnsService started = service;
     return started == null ? List.of() : started.problems();

@@ -32,8 +32,8 @@ public final class DnsSection implements FrontEndType<DnsConfig> {
   /// The UDP size that avoids IP fragmentation on practically every network.
   private static final long NETWORK_UDP_BYTES = 1_232;
 
-  /// The most that HAProxy accepts.
-  private static final long LOOPBACK_UDP_BYTES = 8_192;
+  /// The most that HAProxy accepts, and the default on loopback.
+  static final int UDP_BYTES_LIMIT = 8_192;
 
   private static final Type<Long> TTL_SECONDS = Types.number(0, 86_400);
 
@@ -50,7 +50,7 @@ public final class DnsSection implements FrontEndType<DnsConfig> {
   private static final Key<Boolean> NEAREST_FIRST =
       Key.of("discovery.dns_nearest_first", Types.FLAG).orElse(true).reloadable();
   private static final Key<Long> UDP_BYTES_MAX =
-      Key.of("discovery.dns_udp_max_bytes", Types.number(512, LOOPBACK_UDP_BYTES)).reloadable();
+      Key.of("discovery.dns_udp_max_bytes", Types.number(512, UDP_BYTES_LIMIT)).reloadable();
   private static final Key<List<InetSocketAddress>> RECURSORS =
       Key.of("discovery.dns_recursors", Types.listOf(DnsSection::recursor))
           .orElse(List.of())
@@ -182,7 +182,7 @@ public final class DnsSection implements FrontEndType<DnsConfig> {
   @Override
   public DnsConfig read(Values values) {
     List<InetSocketAddress> addresses = values.get(ADDR);
-    long udpBytesMax = isLoopback(addresses) ? LOOPBACK_UDP_BYTES : NETWORK_UDP_BYTES;
+    long udpBytesMax = isLoopback(addresses) ? UDP_BYTES_LIMIT : NETWORK_UDP_BYTES;
     return new DnsConfig(
         addresses,
         values.get(DOMAIN),

@@ -6,6 +6,7 @@ import dev.verdigris.component.sockets.SocketBinder;
 import dev.verdigris.listener.ListeningChannels;
 import dev.verdigris.net.EventLoops;
 import dev.verdigris.net.FailureReason;
+import dev.verdigris.node.status.NodeProblem;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
@@ -18,6 +19,8 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.FixedRecvByteBufAllocator;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.WriteBufferWaterMark;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.socket.DatagramPacket;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
@@ -33,6 +36,7 @@ import java.util.Map;
 import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /// The UDP and TCP sockets of the DNS server, on one thread.
 final class DnsServer implements AutoCloseable {
@@ -54,6 +58,9 @@ final class DnsServer implements AutoCloseable {
   /// How often to try another port if port 0 was requested and the UDP port is in use for TCP.
   private static final int BIND_ATTEMPTS = 10;
 
+  /// How long a stop waits for recursors and other regions. New queries wait that much longer.
+  private static final Duration DRAIN_TIMEOUT = Duration.ofMillis(500);
+
   /// The limits on TCP clients (RFC 7766).
   ///
   /// @param connectionsMax a further connection closes the one that has been idle the longest
@@ -70,6 +77,15 @@ final class DnsServer implements AutoCloseable {
 
   /// The TCP connections with the time of their last query, the least recent first.
   private final SequencedMap<Channel, Long> connections = new LinkedHashMap<>();
+
+  /// The UDP sockets and the listening TCP sockets.
+  private final ChannelGroup listening = new DefaultChannelGroup(eventLoop.next());
+
+  /// The number of responses that wait for a recursor or another region.
+  private int unsent;
+
+  /// Completes when that number has returned to zero.
+  private CompletableFuture<Void> allSent = CompletableFuture.completedFuture(null);
 
   private volatile Responder responder;
 
@@ -111,7 +127,13 @@ final class DnsServer implements AutoCloseable {
 
   /// Answers all further queries with `next`.
   void setResponder(Responder next) {
+    Responder previous = responder;
     responder = next;
+    previous.recursors().close();
+  }
+
+  List<NodeProblem> recursorProblems() {
+    return responder.recursors().problems();
   }
 
   /// Returns when the thread has run a task.
@@ -121,8 +143,45 @@ final class DnsServer implements AutoCloseable {
 
   @Override
   public void close() {
+    close(DRAIN_TIMEOUT);
+  }
+
+  /// First answers the queries that were read. The others stay in the sockets for the next process.
+  void close(Duration drainTimeout) {
+    if (eventLoop.isShuttingDown()) {
+      return;
+    }
+    CompletableFuture.supplyAsync(this::stopReading, eventLoop)
+        .thenCompose(sent -> sent)
+        .completeOnTimeout(null, drainTimeout.toMillis(), TimeUnit.MILLISECONDS)
+        .join();
     addresses.close();
     stopThread();
+    responder.recursors().close();
+  }
+
+  /// Returns a future that completes when all responses have been sent.
+  private CompletableFuture<Void> stopReading() {
+    listening.forEach(each -> each.config().setAutoRead(false));
+    connections.keySet().forEach(each -> each.config().setAutoRead(false));
+    return allSent;
+  }
+
+  private void sendLater(CompletableFuture<byte[]> response, Consumer<byte[]> send) {
+    if (unsent++ == 0) {
+      allSent = new CompletableFuture<>();
+    }
+    var _ =
+        response.whenCompleteAsync(
+            (bytes, failure) -> {
+              if (failure == null) {
+                send.accept(bytes);
+              }
+              if (--unsent == 0) {
+                allSent.complete(null);
+              }
+            },
+            eventLoop);
   }
 
   private void stopThread() {
@@ -140,6 +199,7 @@ final class DnsServer implements AutoCloseable {
       InetSocketAddress bound = udp.address();
       try {
         ListeningChannels.Bound tcp = bindTcp(bound);
+        listening.add(tcp.channel());
         return new AddressSet.Open(
             bound,
             () -> {
@@ -165,15 +225,14 @@ final class DnsServer implements AutoCloseable {
   }
 
   private Bootstrap udpBootstrap() {
- return         new Bootstrap()
-            .group(eventLoop)
-            .option(ChannelOption.SO_RCVBUF, UDP_RECEIVE_BUFFER_BYTES)
-            .option(ChannelOption.WRITE_BUFFER_WATER_MARK, UDP_BACKLOG)
-            .option(
-                ChannelOption.RECVBUF_ALLOCATOR,
-                new FixedRecvByteBufAllocator(QUERY_BYTES_MAX)
-                    .maxMessagesPerRead(DATAGRAMS_PER_READ))
-            .handler(new UdpHandler());
+    return new Bootstrap()
+        .group(eventLoop)
+        .option(ChannelOption.SO_RCVBUF, UDP_RECEIVE_BUFFER_BYTES)
+        .option(ChannelOption.WRITE_BUFFER_WATER_MARK, UDP_BACKLOG)
+        .option(
+            ChannelOption.RECVBUF_ALLOCATOR,
+            new FixedRecvByteBufAllocator(QUERY_BYTES_MAX).maxMessagesPerRead(DATAGRAMS_PER_READ))
+        .handler(new UdpHandler());
   }
 
   private ListeningChannels.Bound bindTcp(InetSocketAddress address) throws IOException {
@@ -217,6 +276,11 @@ final class DnsServer implements AutoCloseable {
 
   private final class UdpHandler extends SimpleChannelInboundHandler<DatagramPacket> {
     @Override
+    public void handlerAdded(ChannelHandlerContext context) {
+      listening.add(context.channel());
+    }
+
+    @Override
     protected void channelRead0(ChannelHandlerContext context, DatagramPacket packet) {
       if (!context.channel().isWritable()) {
         stats.dropped.incrementAndGet();
@@ -232,13 +296,12 @@ final class DnsServer implements AutoCloseable {
       if (response != null && response.isDone()) {
         write(context, client, response.join());
       } else if (response != null) {
-        var _ =
-            response.thenAcceptAsync(
-                late -> {
-                  write(context, client, late);
-                  context.flush();
-                },
-                context.executor());
+        sendLater(
+            response,
+            late -> {
+              write(context, client, late);
+              context.flush();
+            });
       }
     }
 
@@ -290,7 +353,11 @@ final class DnsServer implements AutoCloseable {
         return;
       }
       connections.putLast(context.channel(), System.nanoTime());
-      var _ = response.thenAccept(bytes -> send(context, bytes));
+      if (response.isDone()) {
+        send(context, response.join());
+      } else {
+        sendLater(response, late -> send(context, late));
+      }
     }
 
     private static void send(ChannelHandlerContext context, byte[] response) {

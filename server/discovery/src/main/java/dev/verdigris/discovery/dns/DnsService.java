@@ -94,7 +94,10 @@ final class DnsService implements AutoCloseable {
   }
 
   List<NodeProblem> problems() {
-    return zones.stream().flatMap(zone -> Stream.ofNullable(zone.problem())).toList();
+    return Stream.concat(
+            zones.stream().flatMap(zone -> Stream.ofNullable(zone.problem())),
+            server.recursorProblems().stream())
+        .toList();
   }
 
   int zoneRecordCount() {

@@ -1,64 +1,58 @@
 package dev.verdigris.discovery.dns;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.ExtendedFlags;
 import org.xbill.DNS.Flags;
-import org.xbill.DNS.Header;
-import org.xbill.DNS.Message;
 import org.xbill.DNS.OPTRecord;
 import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Record;
-import org.xbill.DNS.Resolver;
-import org.xbill.DNS.Section;
-import org.xbill.DNS.SimpleResolver;
 
-/// Sends queries for other domains to the recursors, each with a new ID and from a new port. It has no
-/// cache. Thread-safe.
+/// Relays queries for other domains to the recursors, and their responses back (RFC 5625). It changes
+/// only the ID and a UDP size above the node's limit, and has no cache. Thread-safe.
 ///
-/// Equal questions share one lookup. That also ends a forwarding loop: a query that returns to this
-/// server waits for the lookup that has sent it.
+/// A query waits for a lookup of the same question that is in progress. That ends a forwarding loop,
+/// even if a recursor rewrites the query: when it returns, it waits for the lookup that has sent it.
 final class Forwarder {
-  /// The size of a response that avoids IP fragmentation. A larger one is fetched over TCP.
-  private static final int UDP_BYTES_MAX = 1_232;
-
-  /// @param lookupsMax the most different questions in progress
+  /// @param lookupsMax the most lookups in progress
   /// @param waitingMax the most queries that wait for them
-  /// @param stagger how long a recursor may be silent before the next one gets the query too
-  /// @param timeout ends a lookup
-  record Limits(int lookupsMax, int waitingMax, Duration stagger, Duration timeout) {
+  record Limits(int lookupsMax, int waitingMax, Recursors.Timing timing) {
     /// Stub resolvers give up after 5 seconds.
     static final Limits DEFAULT =
-        new Limits(256, 1_024, Duration.ofSeconds(1), Duration.ofSeconds(4));
+        new Limits(256, 1_024, new Recursors.Timing(Duration.ofSeconds(1), Duration.ofSeconds(4)));
   }
 
-  private record Question(Record asked, boolean wantsDnssec, boolean disablesChecking) {}
+  /// Includes whatever a client changes when it retries a failing query in another way.
+  private record Question(
+      Record asked,
+      Transport transport,
+      boolean hasEdns,
+      boolean wantsDnssec,
+      boolean disablesChecking) {}
 
-  private final List<Resolver> recursors = new ArrayList<>();
+  private record Lookup(WireMessage query, CompletableFuture<Recursors.Reply> reply) {}
+
+  private final Recursors recursors;
   private final List<Network> networks;
-  private final Limits limits;
-  private final Map<Question, CompletableFuture<Message>> lookups = new ConcurrentHashMap<>();
+  private final int udpBytesMax;
+  private final Recursors.Timing timing;
+  private final Map<Question, Lookup> lookups = new ConcurrentHashMap<>();
+  private final Semaphore running;
   private final Semaphore waiting;
 
-  Forwarder(DnsConfig config, Limits limits) {
-    for (InetSocketAddress each : config.recursors()) {
-      recursors.add(new SimpleResolver(each));
-      recursors.getLast().setTimeout(limits.timeout());
-    }
+  Forwarder(Recursors recursors, DnsConfig config, Limits limits) {
+    this.recursors = recursors;
     this.networks = config.forwardNetworks();
-    this.limits = limits;
+    this.udpBytesMax = config.udpBytesMax();
+    this.timing = limits.timing();
+    this.running = new Semaphore(limits.lookupsMax());
     this.waiting = new Semaphore(limits.waitingMax());
   }
 
@@ -66,82 +60,81 @@ final class Forwarder {
     return client.isLoopbackAddress() || networks.stream().anyMatch(each -> each.contains(client));
   }
 
-  /// Returns the response for the client, without an OPT record. The future fails at a limit, and if no
-  /// recursor returns NOERROR or NXDOMAIN in time.
-  CompletableFuture<Message> forward(Header header, Record asked, @Nullable OPTRecord edns) {
+  /// Returns a recursor's response, which still needs the client's ID. The future fails at a limit, and
+  /// if no recursor responds in time.
+  ///
+  /// @param query the parsed form of `message`
+  CompletableFuture<WireMessage> forward(WireMessage message, Query query, Transport transport) {
+    OPTRecord edns = query.edns();
+    boolean isUdp = transport == Transport.UDP;
+    boolean acceptsTooMuch = isUdp && edns != null && edns.getPayloadSize() > udpBytesMax;
+    WireMessage relayed = acceptsTooMuch ? message.withPayloadSize(udpBytesMax) : message;
     var question =
         new Question(
-            asked,
+            query.question(),
+            transport,
+            edns != null,
             edns != null && (edns.getFlags() & ExtendedFlags.DO) != 0,
-            header.getFlag(Flags.CD));
-    if ((lookups.size() >= limits.lookupsMax() && !lookups.containsKey(question))
-        || !waiting.tryAcquire()) {
-      return CompletableFuture.failedFuture(new IOException("too many queries are in progress"));
+            message.hasFlag(Flags.CD));
+    if (!waiting.tryAcquire()) {
+      return failure("too many queries are waiting");
     }
-    var created = new CompletableFuture<Message>();
-    CompletableFuture<Message> lookup = lookups.putIfAbsent(question, created);
-    if (lookup == null) {
-      lookup = created;
-      var _ = created.orTimeout(limits.timeout().toMillis(), TimeUnit.MILLISECONDS);
-      send(question, 0, created, new AtomicInteger());
-    }
-    return lookup
-        .whenComplete(
-            (_, _) -> {
-              lookups.remove(question, created);
-              waiting.release();
-            })
-        .thenApply(response -> copyFor(header, asked, response));
+    return joinOrStart(question, relayed)
+        .whenComplete((_, _) -> waiting.release())
+        .thenApply(Recursors.Reply::message)
+        .thenApply(
+            response -> isUdp && response.length() > udpBytesMax ? response.truncated() : response);
   }
 
-  private void send(
-      Question question, int position, CompletableFuture<Message> lookup, AtomicInteger failures) {
-    if (position == recursors.size() || lookup.isDone()) {
-      return;
+  private CompletableFuture<Recursors.Reply> joinOrStart(Question question, WireMessage query) {
+    // The lookup starts only once it is in the map, and leaves the map before any client is
+    // answered.
+    var start = new CompletableFuture<List<Recursor>>();
+    var created =
+        new Lookup(
+            query,
+            start
+                .thenCompose(candidates -> lookUp(candidates, query, question.transport()))
+                .whenComplete((_, _) -> lookups.remove(question)));
+    Lookup earlier = lookups.putIfAbsent(question, created);
+    if (earlier == null) {
+      start.complete(recursors.byPreference());
+      return created.reply();
+    } else if (earlier.query().equalsIgnoringId(query)) {
+      return earlier.reply();
     }
-    Message query = Message.newQuery(question.asked());
-    query.addRecord(
-        new OPTRecord(UDP_BYTES_MAX, 0, 0, question.wantsDnssec() ? ExtendedFlags.DO : 0),
-        Section.ADDITIONAL);
-    if (question.disablesChecking()) {
-      query.getHeader().setFlag(Flags.CD);
-    }
-    var _ =
-        recursors
-            .get(position)
-            .sendAsync(query)
-            .handle(
-                (response, failure) -> {
-                  if (failure == null
-                      && (response.getRcode() == Rcode.NOERROR
-                          || response.getRcode() == Rcode.NXDOMAIN)) {
-                    return lookup.complete(response);
-                  }
-                  return failures.incrementAndGet() == recursors.size()
-                      && lookup.completeExceptionally(new IOException("all recursors have failed"));
-                })
-            .toCompletableFuture()
-            .copy() // A timeout of the original would skip its handler.
-            .completeOnTimeout(false, limits.stagger().toMillis(), TimeUnit.MILLISECONDS)
-            .thenRun(() -> send(question, position + 1, lookup, failures));
+    // With another cookie or flag, for example, the query needs a response of its own. Only the
+    // recursor
+    // that has just responded is known not to send it back.
+    return earlier
+        .reply()
+        .thenCompose(
+            reply ->
+                reply.message().rcode() == Rcode.SERVFAIL
+                    ? failure("the same question has just failed")
+                    : lookUp(List.of(reply.recursor()), query, question.transport()));
   }
 
-  private static Message copyFor(Header request, Record asked, Message response) {
-    var copy = new Message(request.getID());
-    Header header = copy.getHeader();
-    header.setRcode(response.getRcode());
-    List.of(Flags.QR, Flags.RD, Flags.RA).forEach(header::setFlag);
-    Stream.of(Flags.AD, Flags.CD, Flags.TC)
-        .filter(response.getHeader()::getFlag)
-        .forEach(header::setFlag);
-    copy.addRecord(asked, Section.QUESTION);
-    for (int section = Section.ANSWER; section <= Section.ADDITIONAL; section++) {
-      for (Record each : response.getSection(section)) {
-        if (!(each instanceof OPTRecord)) {
-          copy.addRecord(each, section);
-        }
-      }
+  private CompletableFuture<Recursors.Reply> lookUp(
+      List<Recursor> candidates, WireMessage query, Transport transport) {
+    if (!running.tryAcquire()) {
+      return failure("too many lookups are in progress");
     }
-    return copy;
+    return CompletableFuture.supplyAsync(
+            () -> awaitReply(candidates, query, transport), Recursors.THREADS)
+        .whenComplete((_, _) -> running.release());
+  }
+
+  private Recursors.Reply awaitReply(
+      List<Recursor> candidates, WireMessage query, Transport transport) {
+    Recursors.Reply reply = recursors.lookUp(candidates, query, transport, timing);
+    if (reply == null) {
+      throw new UncheckedIOException(new IOException("no recursor has responded"));
+    }
+    return reply;
+  }
+
+  private static <T> CompletableFuture<T> failure(String reason) {
+    return CompletableFuture.failedFuture(new IOException(reason));
   }
 }

@@ -26,7 +26,6 @@ import org.xbill.DNS.ExtendedErrorCodeOption;
 import org.xbill.DNS.ExtendedFlags;
 import org.xbill.DNS.Flags;
 import org.xbill.DNS.Header;
-import org.xbill.DNS.Message;
 import org.xbill.DNS.Name;
 import org.xbill.DNS.OPTRecord;
 import org.xbill.DNS.Opcode;
@@ -85,7 +84,8 @@ final class Responder {
   private final List<Zone> mostSpecificFirst;
   private final boolean nearestFirst;
   private final int udpBytesMax;
-  private final @Nullable Recursors recursors;
+  private final Recursors recursors;
+  private final @Nullable HostNameResolver hostNames;
   private final @Nullable Forwarder forwarder;
   private final DnsStats stats;
   private final RandomGenerator random = new SplittableRandom();
@@ -107,8 +107,10 @@ final class Responder {
             .toList();
     this.nearestFirst = config.nearestFirst();
     this.udpBytesMax = config.udpBytesMax();
-    this.recursors = config.recursors().isEmpty() ? null : new Recursors(config.recursors());
-    this.forwarder = config.forwards() ? new Forwarder(config, Forwarder.Limits.DEFAULT) : null;
+    this.recursors = new Recursors(config.recursors());
+    this.hostNames = config.recursors().isEmpty() ? null : new HostNameResolver(recursors);
+    this.forwarder =
+        config.forwards() ? new Forwarder(recursors, config, Forwarder.Limits.DEFAULT) : null;
     this.stats = stats;
   }
 
@@ -131,7 +133,7 @@ final class Responder {
           new ResponseWriter(header, null, null, PLAIN_UDP_BYTES_MAX),
           header.getOpcode() == Opcode.QUERY ? Rcode.FORMERR : Rcode.NOTIMP);
     }
-    var exchange = new Exchange(header, query, transport, client, thread);
+    var exchange = new Exchange(message, header, query, transport, client, thread);
     try {
       return exchange.respond();
     } catch (RuntimeException bug) {
@@ -140,6 +142,11 @@ final class Responder {
       hasFailed = true;
       return exchange.fail(INTERNAL_ERROR);
     }
+  }
+
+  /// Returns the recursors, which the owner closes when it discards this responder. Thread-safe.
+  Recursors recursors() {
+    return recursors;
   }
 
   /// Returns whether any query has caused an internal error.
@@ -215,6 +222,8 @@ final class Responder {
 
   /// One query and its response.
   private final class Exchange {
+    private final byte[] message;
+    private final Transport transport;
     private final Header header;
     private final Record question;
     private final @Nullable OPTRecord edns;
@@ -227,9 +236,16 @@ final class Responder {
     private @Nullable Executor thread;
 
     private Exchange(
-        Header header, Query query, Transport transport, InetAddress client, Executor thread) {
+        byte[] message,
+        Header header,
+        Query query,
+        Transport transport,
+        InetAddress client,
+        Executor thread) {
       this.offersRecursion = forwarder != null && forwarder.serves(client);
       this.thread = thread;
+      this.message = message;
+      this.transport = transport;
       this.header = header;
       this.question = query.question();
       this.edns = query.edns();
@@ -267,20 +283,18 @@ final class Responder {
         return fail(refusal);
       }
       return forwarder
-          .forward(header, question, edns)
+          .forward(WireMessage.of(message), new Query(question, edns), transport)
           .thenApply(this::finishForwarded)
           .exceptionallyCompose(_ -> fail(NOT_FORWARDED));
     }
 
     /// May run on any thread.
-    private byte[] finishForwarded(Message response) {
-      OPTRecord own = ownEdns(Rcode.NOERROR, null);
-      if (own != null) {
-        response.addRecord(own, Section.ADDITIONAL);
+    private byte[] finishForwarded(WireMessage response) {
+      stats.countResponse(response.rcode());
+      if (response.hasFlag(Flags.TC)) {
+        stats.truncated.incrementAndGet();
       }
-      byte[] bytes = response.toWire(bytesMax);
-      stats.countResponse(response.getRcode());
-      return bytes;
+      return response.toBytes(header.getID());
     }
 
     private CompletableFuture<byte[]> respondInReverse() {
@@ -336,8 +350,8 @@ final class Responder {
             Zone next = target == null ? null : zoneOf(target);
             if (!response.add(Section.ANSWER, owner, ttl, alias) || target == null) {
               return finish(response, Rcode.NOERROR);
-            } else if (next == null && recursors != null && asksForAddresses()) {
-              return recursors
+            } else if (next == null && hostNames != null && asksForAddresses()) {
+              return hostNames
                   .addresses(target, question.getType())
                   .thenCompose(all -> finishWithAddresses(response, target, ttl, all));
             } else if (next == null
@@ -370,20 +384,20 @@ final class Responder {
           records,
           record -> {
             boolean fits = response.add(Section.ANSWER, owner, ttl, record);
-            Name target = recursors == null || record.glue() != null ? null : record.target();
+            Name target = hostNames == null || record.glue() != null ? null : record.target();
             if (fits && target != null && hosts.size() < HOSTS_MAX && zoneOf(target) == null) {
               hosts.add(target);
             }
             return fits;
           });
-      if (recursors == null || hosts.isEmpty()) {
+      if (hostNames == null || hosts.isEmpty()) {
         return finishAnswer(response);
       }
       var glued = CompletableFuture.completedFuture(response);
       for (Name host : hosts) {
         glued =
             glued.thenCombine(
-                recursors.addresses(host, Type.A),
+                hostNames.addresses(host, Type.A),
                 (same, found) -> {
                   found.forEach(address -> same.addGlue(host, ttl, address));
                   return same;

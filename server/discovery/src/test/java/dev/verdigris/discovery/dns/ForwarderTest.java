@@ -3,18 +3,17 @@ package dev.verdigris.discovery.dns;
 import static dev.verdigris.discovery.dns.DnsFixture.query;
 import static dev.verdigris.discovery.dns.DnsFixture.summary;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.verdigris.component.sockets.SocketBinder;
 import dev.verdigris.discovery.queries.QueryIndex;
 import java.io.IOException;
-import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -30,8 +29,6 @@ import org.xbill.DNS.Section;
 /// The recursor is a second server, whose domain is `test`. The addresses of clients are only arguments.
 @Timeout(120)
 class ForwarderTest {
-  private static final Duration NEVER = Duration.ofMinutes(5);
-
   private final DnsFixture dns = DnsFixture.ready();
   private final DnsFixture remote = DnsFixture.ready();
   private DnsServer recursor;
@@ -51,6 +48,7 @@ class ForwarderTest {
 
   @AfterEach
   void stop() {
+    dns.responder.recursors().close();
     recursor.close();
   }
 
@@ -58,7 +56,7 @@ class ForwarderTest {
     return new Responder(fixture.catalog, () -> QueryIndex.EMPTY, List.of(), config, fixture.stats);
   }
 
-  private static DnsConfig config(String domain, List<InetSocketAddress> recursors) {
+  static DnsConfig config(String domain, List<InetSocketAddress> recursors) {
     return new DnsConfig(
         List.of(),
         domain,
@@ -88,11 +86,6 @@ class ForwarderTest {
             response -> response.getRcode() != Rcode.SERVFAIL);
   }
 
-  private static CompletableFuture<Message> forward(Forwarder forwarder, String name) {
-    Message query = query(name, "A");
-    return forwarder.forward(query.getHeader(), query.getQuestion(), null);
-  }
-
   @ParameterizedTest
   @CsvSource({
     "127.0.0.1, b.node.test, A 10.0.0.2",
@@ -109,8 +102,10 @@ class ForwarderTest {
 
     assertThat(summary(response)).isEqualTo(expected);
     assertThat(response.getHeader().getID()).isEqualTo(query.getHeader().getID());
-    assertThat(response.getHeader().getFlag(Flags.RA)).isEqualTo(!expected.equals("REFUSED"));
-    assertThat(response.getHeader().getFlag(Flags.AA)).isFalse();
+    assertThat(response.getHeader().getFlag(Flags.AA)).isEqualTo(!expected.equals("REFUSED"));
+    assertThat(
+            send(query("a.node.consul", "A"), Transport.UDP, client).getHeader().getFlag(Flags.RA))
+        .isEqualTo(!expected.equals("REFUSED"));
   }
 
   @ParameterizedTest
@@ -129,51 +124,43 @@ class ForwarderTest {
   @Test
   void largeResponseIsTruncatedOverUdpAndCompleteOverTcp() {
     remote.registerMany("big", 200);
-    Message query = query("big.service.test", "A");
+    Message query = query("big.service.test", "SRV");
 
-    assertThat(send(query, Transport.UDP, "::1").getHeader().getFlag(Flags.TC)).isTrue();
+    Message truncated = send(query, Transport.UDP, "::1");
+    assertThat(truncated.getHeader().getFlag(Flags.TC)).isTrue();
+    assertThat(truncated.getSection(Section.ANSWER)).isNotEmpty();
     assertThat(send(query, Transport.TCP, "::1").getSection(Section.ANSWER)).hasSize(200);
   }
 
   @Test
-  void loopEndsAfterOneRound() {
+  void loopEndsAfterOneRound() throws IOException {
     recursor.setResponder(responder(remote, config("test", recursor.addresses())));
-    var forwarder =
-        new Forwarder(
-            config("consul", recursor.addresses()), new Forwarder.Limits(1, 1, NEVER, NEVER));
 
-    assertThatThrownBy(forward(forwarder, "loop.example")::join)
-        .hasMessageContaining("all recursors have failed");
+    assertThat(exchange("loop.example", Transport.TCP).rcode()).isEqualTo(Rcode.SERVFAIL);
     assertThat(remote.stats.responses(Rcode.SERVFAIL)).isBetween(1L, 2L);
   }
 
   @Test
-  void silentRecursorIsSkipped() throws IOException {
-    try (var silent = new DatagramSocket(DnsFixture.ANY_PORT)) {
-      var both =
-          List.of(
-              (InetSocketAddress) silent.getLocalSocketAddress(), recursor.addresses().getFirst());
-      var forwarder =
-          new Forwarder(
-              config("consul", both), new Forwarder.Limits(1, 1, Duration.ofMillis(1), NEVER));
+  void stoppingServerAnswersTheQueriesThatItHasRead() throws Exception {
+    try (var slow = new ScriptedRecursor(DnsFixture.ANY_PORT)) {
+      recursor.setResponder(responder(remote, config("test", List.of(slow.address()))));
+      var response = new FutureTask<>(() -> exchange("a.example", Transport.UDP));
+      Thread.startVirtualThread(response);
+      var received = slow.receive("a.example");
 
-      assertThat(summary(forward(forwarder, "b.node.test").join())).isEqualTo("A 10.0.0.2");
-      assertThat(summary(forward(forwarder, "a.node.test").join())).isEqualTo("A 10.0.0.1");
+      Thread stopper = Thread.startVirtualThread(() -> recursor.close(Duration.ofMinutes(1)));
+      DnsFixture.await().until(() -> stopper.getState() != Thread.State.RUNNABLE);
+      recursor.awaitResponsive();
+      received.respond(Rcode.NXDOMAIN);
+
+      assertThat(response.get().rcode()).isEqualTo(Rcode.NXDOMAIN);
+      stopper.join();
     }
   }
 
-  @Test
-  void queriesBeyondTheLimitsFailAtOnce() throws IOException {
-    try (var silent = new DatagramSocket(DnsFixture.ANY_PORT)) {
-      var forwarder =
-          new Forwarder(
-              config("consul", List.of((InetSocketAddress) silent.getLocalSocketAddress())),
-              new Forwarder.Limits(1, 2, NEVER, NEVER));
-
-      assertThat(forward(forwarder, "a.test")).isNotDone();
-      assertThat(forward(forwarder, "b.test")).isCompletedExceptionally();
-      assertThat(forward(forwarder, "A.test")).isNotDone();
-      assertThat(forward(forwarder, "a.test")).isCompletedExceptionally();
-    }
+  private WireMessage exchange(String name, Transport transport) throws IOException {
+    WireMessage query = WireMessage.of(query(name, "A").toWire());
+    return DnsClient.exchange(
+        recursor.addresses().getFirst(), query, transport, Duration.ofMinutes(1));
   }
 }

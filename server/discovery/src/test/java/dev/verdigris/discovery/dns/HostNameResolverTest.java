@@ -18,7 +18,7 @@ import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Section;
 
 /// The recursor is a second server, whose domain is `test`.
-class RecursorsTest {
+class HostNameResolverTest {
   private final DnsFixture dns = DnsFixture.ready();
   private final DnsFixture remote = DnsFixture.ready();
   private DnsServer recursor;
@@ -43,6 +43,7 @@ class RecursorsTest {
   }
 
   private void use(List<InetSocketAddress> recursors) {
+    dns.responder.recursors().close();
     dns.responder =
         new Responder(
             dns.catalog, () -> QueryIndex.EMPTY, List.of(), config("consul", recursors), dns.stats);
@@ -54,6 +55,7 @@ class RecursorsTest {
 
   @AfterEach
   void stop() {
+    dns.responder.recursors().close();
     recursor.close();
   }
 
