@@ -21,7 +21,7 @@ ARGUMENTS = {
     "receiver-800": "receiver --members 800 --loads rows=200+status=20",
     "peers": DATABASE + ",start",
     "corrosion": DATABASE + ",verdigris,corrosion",
-    "routing": "routing --machines 96000 --rounds 2",
+    "routing": "routing",
     "accuracy-1": ACCURACY,
     "accuracy-2": ACCURACY,
     "accuracy-3": ACCURACY,

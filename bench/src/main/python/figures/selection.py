@@ -111,10 +111,10 @@ def routing(report: Report) -> list[Comparison]:
 def routing_by_view(report: Report) -> str:
     figures = next(each["figures"] for each in report["results"] if each["product"] == HOSTS_VIEW)
     total = number(figures["a third of the hosts fail, s"])
-    delay = number(figures["a third of the hosts fail, s after the last verdict"])
+    lookup = number(figures["slowest lookup, ms"])
     return (
         f" With `{HOSTS_VIEW}` and hosts that really failed, the last route left after {total} s,"
-        f" which was {delay} s after the node's last verdict on a host."
+        f" most of which is failure detection. The slowest lookup in that round took {lookup} ms."
     )
 
 

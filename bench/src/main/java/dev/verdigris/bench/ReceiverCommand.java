@@ -6,14 +6,11 @@ import dev.verdigris.bench.receiver.Contender;
 import dev.verdigris.bench.receiver.Load;
 import dev.verdigris.bench.receiver.ReceiverBench;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// The `receiver` subcommand, which measures what a host pays for the changes of others.
@@ -43,17 +40,7 @@ final class ReceiverCommand extends ReportCommand {
       description = "The changes per second, and the live queries (default: ${DEFAULT-VALUE}).")
   private List<String> loads = List.of();
 
-  @Option(
-      names = "--build",
-      paramLabel = "NAME=LAUNCHER",
-      description = "Also measure the bin/verdigris of another distribution.")
-  private Map<String, Path> builds = new LinkedHashMap<>();
-
-  @Option(
-      names = "--corrosion",
-      paramLabel = "FILE",
-      description = "Also measure this executable of Corrosion.")
-  private @Nullable Path corrosion;
+  @Mixin private OtherBuilds others;
 
   @Option(
       names = "--seconds",
@@ -76,12 +63,12 @@ final class ReceiverCommand extends ReportCommand {
     List<Load> parsed = validated(() -> loads.stream().map(Load::parse).toList());
     var contenders = new ArrayList<Contender>();
     contenders.add(new Contender.Verdigris("Verdigris", Programs.verdigris()));
-    builds.forEach(
+    others.launchers.forEach(
         (name, launcher) ->
             contenders.add(
                 new Contender.Verdigris(name, List.of(executable(launcher).toString()))));
-    if (corrosion != null) {
-      contenders.add(new Contender.Corrosion(executable(corrosion)));
+    if (others.corrosion != null) {
+      contenders.add(new Contender.Corrosion(executable(others.corrosion)));
     }
     contenders.add(new Contender.Sqlite());
     require(

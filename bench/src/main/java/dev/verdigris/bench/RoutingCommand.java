@@ -6,12 +6,10 @@ import dev.verdigris.bench.routing.Fleet;
 import dev.verdigris.bench.routing.RoutingBench;
 import dev.verdigris.bench.routing.RoutingReport;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// The `routing` subcommand, which measures the live queries of a proxy.
@@ -33,17 +31,7 @@ final class RoutingCommand extends ReportCommand {
       description = "The number of machines, a multiple of --hosts (default: ${DEFAULT-VALUE}).")
   private int machines = 200_000;
 
-  @Option(
-      names = "--build",
-      paramLabel = "NAME=LAUNCHER",
-      description = "Also measure the bin/verdigris of another distribution.")
-  private Map<String, Path> builds = new LinkedHashMap<>();
-
-  @Option(
-      names = "--corrosion",
-      paramLabel = "FILE",
-      description = "Also measure this executable of Corrosion.")
-  private @Nullable Path corrosion;
+  @Mixin private OtherBuilds others;
 
   @Option(
       names = "--rounds",
@@ -62,10 +50,10 @@ final class RoutingCommand extends ReportCommand {
     Fleet fleet = validated(() -> new Fleet(hosts, machines));
     var programs = new LinkedHashMap<String, List<String>>();
     programs.put("Verdigris", Programs.verdigris());
-    if (corrosion != null) {
-      programs.put("Corrosion", List.of(executable(corrosion).toString()));
+    if (others.corrosion != null) {
+      programs.put("Corrosion", List.of(executable(others.corrosion).toString()));
     }
-    builds.forEach(
+    others.launchers.forEach(
         (name, launcher) -> {
           require(
               !programs.containsKey(name) && !name.equals(RoutingReport.WITH_VIEW),

@@ -11,10 +11,10 @@ import dev.verdigris.model.DbVersion;
 import java.io.IOException;
 import java.net.BindException;
 import java.nio.file.Files;
-import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 
 /// The agent of a crowd, which routes by the view `verdigris_hosts`. The members are the fleet's hosts.
 public final class NodeWithHostsView implements ProxyNode {
@@ -22,6 +22,7 @@ public final class NodeWithHostsView implements ProxyNode {
   private final CrowdTestbed testbed;
   private final Fleet fleet;
   private final String token;
+  private final LookupTimer lookups;
   private final List<SilentPort> silentPorts = new ArrayList<>();
 
   private NodeWithHostsView(ProductSandbox sandbox, Installation installation, Fleet fleet)
@@ -30,6 +31,7 @@ public final class NodeWithHostsView implements ProxyNode {
     this.fleet = fleet;
     testbed = new CrowdTestbed(sandbox, installation, fleet.hosts());
     token = installation.token();
+    lookups = new LookupTimer(installation.agent, "/v1/health/node/member0?token=" + token);
   }
 
   /// See [ProxyNode.Factory#start].
@@ -42,6 +44,8 @@ public final class NodeWithHostsView implements ProxyNode {
     try {
       node.load();
       node.testbed.meet();
+      node.takeVerdicts(); // Those on the starting node do not count.
+      node.lookups.start();
       return node;
     } catch (IOException | InterruptedException | RuntimeException failure) {
       node.close();
@@ -120,13 +124,20 @@ public final class NodeWithHostsView implements ProxyNode {
   }
 
   @Override
-  public Optional<Instant> lastVerdict() {
-    String millis = valueOf("SELECT max(changed_at) FROM verdigris_hosts");
-    return Optional.of(Instant.ofEpochMilli(Long.parseLong(millis)));
+  public Map<String, Double> sideEffects() throws IOException {
+    var figures = new LinkedHashMap<String, Double>();
+    figures.put("slowest lookup, ms", lookups.longestMillis());
+    figures.put("suspicions of the node", (double) takeVerdicts().suspected());
+    return figures;
+  }
+
+  private Verdicts takeVerdicts() {
+    return testbed.crowd.loop.call(testbed.crowd.verdicts::take);
   }
 
   @Override
   public void close() throws IOException {
+    lookups.close();
     testbed.close();
     closePorts();
   }

@@ -9,9 +9,8 @@ import dev.verdigris.client.Statement;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// A single node of any product, whose hosts fail by an update of the column `hosts.up`.
@@ -100,8 +99,8 @@ final class NodeWithColumn implements ProxyNode {
   }
 
   @Override
-  public Optional<Instant> lastVerdict() {
-    return Optional.empty();
+  public Map<String, Double> sideEffects() {
+    return Map.of(); // It has neither discovery nor peers.
   }
 
   /// Kills the process. The database remains for the next [#start].

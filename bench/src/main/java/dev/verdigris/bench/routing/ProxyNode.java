@@ -5,9 +5,8 @@ import dev.verdigris.bench.harness.ProductSandbox;
 import dev.verdigris.client.VerdigrisClient;
 import java.io.IOException;
 import java.net.URI;
-import java.time.Instant;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// A node that has just started with a fleet's rows, and that learns when its hosts fail.
@@ -37,8 +36,8 @@ public interface ProxyNode extends AutoCloseable {
 
   void restoreHosts() throws IOException;
 
-  /// Returns when the node last changed its verdict on a host, unless clients make that decision.
-  Optional<Instant> lastVerdict();
+  /// Returns how lookups and membership have fared since the start, as figures by their names.
+  Map<String, Double> sideEffects() throws IOException;
 
   @Override
   void close() throws IOException;

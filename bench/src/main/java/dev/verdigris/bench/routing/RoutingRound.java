@@ -4,7 +4,6 @@ import dev.verdigris.bench.harness.Rounds;
 import dev.verdigris.client.Statement;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -54,6 +53,7 @@ final class RoutingRound {
           Fleet.MACHINES_PER_APP);
       figures.put("resident memory, all queries open, MiB", node.agent().memoryMebibytes());
       figures.put("peak resident memory, MiB", node.agent().peakMebibytes());
+      figures.putAll(node.sideEffects());
       return figures;
     } finally {
       for (RouteCounter subscription : subscriptions) {
@@ -67,33 +67,23 @@ final class RoutingRound {
     return subscriptions.getLast();
   }
 
-  /// @return when the step ended
-  private Instant measure(String name, Step step) throws IOException, InterruptedException {
+  private void measure(String name, Step step) throws IOException, InterruptedException {
     double cpuBefore = node.agent().cpuSeconds();
     long start = System.nanoTime();
     step.run();
     figures.put(name + ", s", (System.nanoTime() - start) / 1e9);
-    Instant end = Instant.now();
     Thread.sleep(REST);
     figures.put(name + ", CPU s", node.agent().cpuSeconds() - cpuBefore);
-    return end;
   }
 
   private void changeHosts(String name, Step change, int routes)
       throws IOException, InterruptedException {
-    Instant end =
-        measure(
-            name,
-            () -> {
-              change.run();
-              subscriptions.getFirst().awaitRows(routes);
-            });
-    node.lastVerdict()
-        .ifPresent(
-            verdict ->
-                figures.put(
-                    name + ", s after the last verdict",
-                    Duration.between(verdict, end).toMillis() / 1e3));
+    measure(
+        name,
+        () -> {
+          change.run();
+          subscriptions.getFirst().awaitRows(routes);
+        });
   }
 
   private void watchApps() throws IOException, InterruptedException {

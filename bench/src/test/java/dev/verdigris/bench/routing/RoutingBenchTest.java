@@ -21,8 +21,7 @@ class RoutingBenchTest {
         new RoutingBench(
             Map.of("Verdigris", Programs.verdigris()), FLEET, 1, NodeWithHostsView::start, _ -> {});
 
-    assertThat(bench.run().table())
-        .contains("With the column hosts.up", "the hosts return, s after the last verdict");
+    assertThat(bench.run().table()).contains("With the column hosts.up", "slowest lookup, ms");
   }
 
   @Test
