@@ -18,9 +18,10 @@ final class SnapshotPair implements AutoCloseable {
   /// The delay between attempts to register with the writer while its queue is full.
   private static final long BUSY_PAUSE_NANOS = 5_000_000;
 
-  /// The page cache size of each snapshot. SQLite clears the cache for each newer snapshot, which
-  /// takes longer for a larger cache.
-  private static final int CACHE_KIB = MemoryPlan.PROCESS.scaleCacheKib(4 * 1024);
+  /// The page cache size of each snapshot. It holds the pages of a few thousand scattered rows, such
+  /// as the machines of one host. SQLite clears the cache for each newer snapshot, so only bulk
+  /// changes fill it.
+  private static final int CACHE_KIB = MemoryPlan.PROCESS.scaleCacheKib(16 * 1024);
 
   private final ChangeSource store;
   private final LiveThread live;
