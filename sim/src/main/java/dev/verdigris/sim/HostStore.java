@@ -6,13 +6,14 @@ import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
-import dev.verdigris.model.Dependencies;
+import dev.verdigris.model.ProvisionalState;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.EpochState;
 import dev.verdigris.protocol.GcHorizon;
 import dev.verdigris.protocol.Need;
 import dev.verdigris.protocol.PersistedMember;
 import dev.verdigris.protocol.TombstoneGcState;
+import dev.verdigris.store.BroadcastRead;
 import dev.verdigris.store.Commit;
 import dev.verdigris.store.ContentDigest;
 import dev.verdigris.store.ReplicaConfig;
@@ -69,8 +70,8 @@ interface HostStore extends AutoCloseable {
     return false;
   }
 
-  default Dependencies loadProvisionalVersions() {
-    return Dependencies.NONE;
+  default ProvisionalState loadProvisionalVersions() {
+    return ProvisionalState.NONE;
   }
 
   default EpochState loadEpochs() {
@@ -93,9 +94,9 @@ interface HostStore extends AutoCloseable {
   /// Returns the chunks of a local transaction.
   List<Changeset.Full> read(DbVersion own);
 
-  /// Returns the chunks of a local transaction, with their dependencies.
-  default List<Changeset.Full> readForBroadcast(Commit commit) {
-    return read(commit.version());
+  /// See [dev.verdigris.store.Replication#readForBroadcast].
+  default void readForBroadcast(BroadcastRead read, ChunkSink sink) {
+    read(read.version()).forEach(sink::accept);
   }
 
   void read(Need need, ChunkSink sink);

@@ -53,7 +53,7 @@ final class SimKeyComparison {
     switch (step) {
       case KeyComparison.Step.Ask(var request) -> {
         count(request);
-        process.later(ONE_WAY_TIME, () -> deliver(respond(request)));
+        process.later(ONE_WAY_TIME, () -> deliver(process.askPeer(task.peer(), request)));
       }
       case KeyComparison.Step.Failed _ -> process.handle(new Input.KeysCompared(false));
       case KeyComparison.Step.Done(var outcome) -> {
@@ -71,18 +71,6 @@ final class SimKeyComparison {
     if (comparison.outcome().removed() > 0) {
       world.counters.requestsAfterRemoval++;
     }
-  }
-
-  private VerifyResponse respond(VerifyRequest request) {
-    for (SimHost peer : world.hosts) {
-      if (peer.isUp()
-          && peer.actor.equals(task.peer())
-          && !world.network.isCutEitherWay(process.host().index, peer.index)) {
-        return peer.store.verify(request);
-      }
-    }
-    return new VerifyResponse.Failed(
-        VerifyResponse.Cause.UNREACHABLE, "the peer is down or partitioned");
   }
 
   private void deliver(VerifyResponse response) {

@@ -25,9 +25,12 @@ import dev.verdigris.sim.schedule.Schedule;
 import dev.verdigris.sim.stats.QueueLengths;
 import dev.verdigris.statemachine.NodeStateMachine;
 import dev.verdigris.statemachine.ProtocolStats;
+import dev.verdigris.store.BroadcastRead;
 import dev.verdigris.store.Commit;
 import dev.verdigris.swim.MemberView;
 import dev.verdigris.sync.DependencyAnnouncer;
+import dev.verdigris.verify.VerifyRequest;
+import dev.verdigris.verify.VerifyResponse;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -315,19 +318,13 @@ final class SimProcess {
       case Effect.GrantSyncCredit(var session, var bytes) -> grant(session, bytes);
       case Effect.CloseSync(var session, var end) -> closeSync(session, end);
       case Effect.Rebroadcast(var own) ->
-          later(
-              times.produce(),
-              () -> {
-                List<Changeset.Full> chunks = host.store.read(own);
-                if (!chunks.isEmpty()) {
-                  handle(new Input.LocalChunkRead(chunks.getLast()));
-                }
-              });
+          later(times.produce(), () -> readBack(BroadcastRead.rebroadcast(own)));
       case Effect.ResolveBootstrap() ->
           later(RESOLVE_TIME, () -> handle(new Input.BootstrapResolved(world.bootstrapOf(host))));
       case Effect.SaveMembers(var members) -> host.store.saveMembers(members);
       case Effect.SaveGcState(var gcState) -> host.store.saveGcState(gcState);
       case Effect.AllowTombstoneGc(var now, var retention) -> collect(now, retention);
+      case Effect.RepairRows(var peer) -> new SimRepairPass(world, this, peer).start();
       case Effect.CompareKeys task -> new SimKeyComparison(world, this, task).start();
       case Effect.EmitEvent(var event) -> world.onEvent(host, event);
     }
@@ -392,6 +389,19 @@ final class SimProcess {
           work.run();
           publishResolutions();
         });
+  }
+
+  /// Returns a peer's response to a request of a verification session.
+  VerifyResponse askPeer(ActorId actor, VerifyRequest request) {
+    for (SimHost peer : world.hosts) {
+      if (peer.isUp()
+          && peer.actor.equals(actor)
+          && !world.network.isCutEitherWay(host.index, peer.index)) {
+        return peer.store.verify(request);
+      }
+    }
+    return new VerifyResponse.Failed(
+        VerifyResponse.Cause.UNREACHABLE, "the peer is down or partitioned");
   }
 
   /// Handles the local commits with which the store has resolved constraint violations.
@@ -490,8 +500,18 @@ final class SimProcess {
     if (readBackDelay == null || commit.lastSeq().value() == 0) {
       later(times.produce(rowsOf(chunks)), () -> broadcast(chunks));
     } else {
-      later(readBackDelay, () -> broadcast(host.store.readForBroadcast(commit)));
+      later(readBackDelay, () -> readBack(BroadcastRead.of(commit)));
     }
+  }
+
+  private void readBack(BroadcastRead read) {
+    host.store.readForBroadcast(
+        read,
+        changeset -> {
+          if (changeset instanceof Changeset.Full chunk && read.includes(chunk)) {
+            handle(new Input.LocalChunkRead(chunk));
+          }
+        });
   }
 
   private void broadcast(List<Changeset.Full> chunks) {

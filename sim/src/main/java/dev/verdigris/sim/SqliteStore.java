@@ -7,7 +7,7 @@ import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
-import dev.verdigris.model.Dependencies;
+import dev.verdigris.model.ProvisionalState;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.EpochState;
 import dev.verdigris.protocol.GcHorizon;
@@ -17,6 +17,7 @@ import dev.verdigris.protocol.TombstoneGcState;
 import dev.verdigris.schema.Ddl;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.SqliteException;
+import dev.verdigris.store.BroadcastRead;
 import dev.verdigris.store.Commit;
 import dev.verdigris.store.ContentDigest;
 import dev.verdigris.store.RemoteResult;
@@ -201,7 +202,7 @@ class SqliteStore implements HostStore {
   }
 
   @Override
-  public Dependencies loadProvisionalVersions() {
+  public ProvisionalState loadProvisionalVersions() {
     return replica().loadProvisionalVersions();
   }
 
@@ -262,18 +263,8 @@ class SqliteStore implements HostStore {
   }
 
   @Override
-  public List<Changeset.Full> readForBroadcast(Commit commit) {
-    var chunks = new ArrayList<Changeset.Full>();
-    replica()
-        .readForBroadcast(
-            commit.version(),
-            commit.earlierVersions(),
-            changeset -> {
-              if (changeset instanceof Changeset.Full full && full.isFitForBroadcast()) {
-                chunks.add(full);
-              }
-            });
-    return chunks;
+  public void readForBroadcast(BroadcastRead read, ChunkSink sink) {
+    replica().readForBroadcast(read.version(), read.earlier(), sink);
   }
 
   @Override

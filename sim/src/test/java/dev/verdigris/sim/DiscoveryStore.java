@@ -19,6 +19,7 @@ import dev.verdigris.protocol.PersistedMember;
 import dev.verdigris.protocol.TombstoneGcState;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.SqliteException;
+import dev.verdigris.store.BroadcastRead;
 import dev.verdigris.store.Commit;
 import dev.verdigris.store.ContentDigest;
 import dev.verdigris.store.LocalResult;
@@ -308,6 +309,11 @@ final class DiscoveryStore implements HostStore, DiscoveryAgent.Database {
               }
             });
     return chunks;
+  }
+
+  @Override
+  public void readForBroadcast(BroadcastRead read, ChunkSink sink) {
+    replica().readForBroadcast(read.version(), read.earlier(), sink);
   }
 
   @Override

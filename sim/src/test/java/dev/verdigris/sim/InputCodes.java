@@ -19,6 +19,7 @@ final class InputCodes {
       case Input.Received(Message.Progress _) -> kind(80, 0);
       case Input.BeginWait _ -> kind(81, 0);
       case Input.KeysCompared(var succeeded) -> kind(83, succeeded ? 1 : 0);
+      case Input.RowsRepaired(var succeeded) -> kind(84, succeeded ? 1 : 0);
       case Input.CancelWait _ -> kind(82, 0);
       case Input.TimerFired _ -> kind(21, 0);
       case Input.Committed(var own, _) -> kind(22, own.head().value());
@@ -71,6 +72,7 @@ final class InputCodes {
       case SyncMessage.Rejected(var reason) -> kind(43, reason.name().length());
       case SyncMessage.Request(var needs) -> kind(44, needs.size());
       case SyncMessage.Changes _ -> kind(45, 0);
+      case SyncMessage.Provisional(var state) -> kind(92, state.awaited().versions().size());
       case SyncMessage.DependsOn(var needed) -> kind(91, needed.versions().size());
       case SyncMessage.RequestDone _ -> kind(46, 0);
       case SyncMessage.CatchingUp(var contacts, _) -> kind(70, contacts.size());

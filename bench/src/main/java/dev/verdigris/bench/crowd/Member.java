@@ -201,7 +201,11 @@ final class Member {
           Effect.SaveMembers _,
           Effect.SaveGcState _,
           Effect.AllowTombstoneGc _ -> {}
-      case Effect.Reissue _, Effect.SendSnapshot _, Effect.CompareKeys _, Effect.WaitEnded _ ->
+      case Effect.Reissue _,
+          Effect.SendSnapshot _,
+          Effect.CompareKeys _,
+          Effect.RepairRows _,
+          Effect.WaitEnded _ ->
           throw new IllegalStateException("a member of the crowd cannot perform " + effect);
     }
   }

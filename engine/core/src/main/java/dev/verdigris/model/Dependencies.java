@@ -71,6 +71,11 @@ public record Dependencies(SortedMap<ActorId, RangeSet> versions, SortedSet<Acto
     return !holders.isEmpty() || get(actor).intersects(first, last);
   }
 
+  /// Returns whether both list a common version.
+  public boolean overlaps(Dependencies other) {
+    return !minus(other).equals(this);
+  }
+
   public Dependencies plus(Dependencies other) {
     if (other.isEmpty()) {
       return this;

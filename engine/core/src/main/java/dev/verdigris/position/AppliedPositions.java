@@ -11,6 +11,7 @@ import dev.verdigris.model.VersionRange;
 import dev.verdigris.versionvector.ProvisionalVersions;
 import dev.verdigris.versionvector.VersionVectorView;
 import java.util.Collection;
+import java.util.List;
 
 /// Decides whether this node has applied a position.
 ///
@@ -39,6 +40,16 @@ record AppliedPositions(
     return barriers.hasPassed(actor)
         && !provisional.isWaiting() // for the reissued versions
         && stored.completeVersions().containsAll(RangeSet.of(first, last).minus(contested));
+  }
+
+  /// Returns the last stored position of each of an actor's epochs, if it is applied.
+  List<Position> latestOf(ActorId actor) {
+    long head = versions.get(actor).head().value();
+    return forks.epochs(actor).stream()
+        .filter(epoch -> epoch.first() <= Math.min(epoch.last(), head))
+        .map(epoch -> new Position(actor, epoch.id(), Math.min(epoch.last(), head)))
+        .filter(this::contains)
+        .toList();
   }
 
   /// Returns the first version that the position includes, or 0 if its epoch is not known to have reached it.

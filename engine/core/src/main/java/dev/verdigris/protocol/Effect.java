@@ -4,9 +4,9 @@ import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorRecords;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
-import dev.verdigris.model.Dependencies;
 import dev.verdigris.model.Epoch;
 import dev.verdigris.model.NodeAddress;
+import dev.verdigris.model.ProvisionalState;
 import dev.verdigris.model.RangeSet;
 import java.time.Duration;
 import java.util.Collections;
@@ -25,6 +25,10 @@ public sealed interface Effect {
 
   record StopTimer(TimerKey key) implements Effect {}
 
+  /// Compares all rows with a peer, and adds the cells that are missing locally although their versions are
+  /// stored. The result is [Input.RowsRepaired]. At most one repair is in progress at a time.
+  record RepairRows(ActorId peer) implements Effect {}
+
   /// Merges the changesets into the database in order. The result is [Input.Applied] or
   /// [Input.ApplyFailed]. At most one batch is in progress at a time.
   ///
@@ -37,7 +41,7 @@ public sealed interface Effect {
       List<Changeset> batch,
       List<Epoch> epochs,
       RangeSet pushed,
-      @Nullable Dependencies provisional)
+      @Nullable ProvisionalState provisional)
       implements Effect {
     public Apply {
       batch = List.copyOf(batch);

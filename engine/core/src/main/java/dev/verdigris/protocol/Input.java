@@ -79,6 +79,9 @@ public sealed interface Input {
   /// The last [Effect.CompareKeys] has ended.
   record KeysCompared(boolean succeeded) implements Input {}
 
+  /// The last [Effect.RepairRows] has ended.
+  record RowsRepaired(boolean succeeded) implements Input {}
+
   /// A peer opened a sync session with this node.
   ///
   /// @param snapshotBytes see [SyncMessage.State#snapshotBytes]

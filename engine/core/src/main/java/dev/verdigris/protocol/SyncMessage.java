@@ -6,6 +6,7 @@ import dev.verdigris.model.Changeset;
 import dev.verdigris.model.ClusterId;
 import dev.verdigris.model.Dependencies;
 import dev.verdigris.model.Epoch;
+import dev.verdigris.model.ProvisionalState;
 import dev.verdigris.model.Timestamp;
 import java.util.Arrays;
 import java.util.List;
@@ -137,6 +138,10 @@ public sealed interface SyncMessage {
 
   /// Versions beyond the server's [State] that may have overwritten cells of the [Changes] that follow.
   record DependsOn(Dependencies dependencies) implements SyncMessage {}
+
+  /// The server's provisional versions: all of them before its [State] or [Equal], and later those that
+  /// concern the [Changes] that follow. It is omitted if there are none.
+  record Provisional(ProvisionalState state) implements SyncMessage {}
 
   record Changes(Changeset changeset) implements SyncMessage {}
 

@@ -10,11 +10,11 @@ import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.ClusterId;
 import dev.verdigris.model.DbVersion;
-import dev.verdigris.model.Dependencies;
 import dev.verdigris.model.Epoch;
 import dev.verdigris.model.InvariantViolationError;
 import dev.verdigris.model.NodeAddress;
 import dev.verdigris.model.Position;
+import dev.verdigris.model.ProvisionalState;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.position.PositionWaits;
@@ -169,7 +169,7 @@ public final class NodeStateMachine {
   }
 
   /// Resumes with the provisional versions that the database has stored. Call this before [#start].
-  public void loadProvisionalVersions(Dependencies stored) {
+  public void loadProvisionalVersions(ProvisionalState stored) {
     provisional.load(stored);
   }
 
@@ -235,7 +235,10 @@ public final class NodeStateMachine {
         hasParked = parked;
         onApplied(changed, now, out);
       }
-      case Input.VersionsReloaded(var versionsByActor) -> updateVersions(versionsByActor, now, out);
+      case Input.VersionsReloaded(var versionsByActor) -> {
+        versionsByActor.forEach(syncClient.confirmed()::onMergedLocally);
+        updateVersions(versionsByActor, now, out);
+      }
       case Input.ApplyFailed _ -> {
         provisional.onBatchFailed();
         finishBatch(true, now, out);
@@ -247,6 +250,7 @@ public final class NodeStateMachine {
         }
       }
       case Input.HorizonRaised(var added) -> shared.gate().onHorizonRaised(added);
+      case Input.RowsRepaired(var succeeded) -> provisional.onRepairEnded(succeeded);
       case Input.KeysCompared(var succeeded) ->
           syncClient.onKeysCompared(succeeded, swim.peers(), now, out);
       case Input.SyncAccepted(var id, var first, var snapshotBytes) -> {
@@ -277,7 +281,7 @@ public final class NodeStateMachine {
       case Input.Leave _ -> leave(now, out);
     }
     // Each protocol ends the step by flushing its accumulated output as a batch.
-    boolean needsBatch = forks.needsBatch(now);
+    boolean needsBatch = forks.needsBatch(now) || provisional.needsBatch();
     if (needsBatch || !isMembershipInput(input)) {
       boolean endsBatches = isLeaving || waits.awaitsApplied() || waits.awaitsReplicas();
       if (endsBatches) {
@@ -357,11 +361,10 @@ public final class NodeStateMachine {
   }
 
   private void onAcknowledged(Position position) {
-    for (Epoch epoch : forks.epochs(swim.self().actor())) {
-      if (epoch.actor().equals(position.actor())
-          && epoch.id() == position.epoch()
-          && epoch.first() <= position.version()) {
-        syncClient.confirmed().add(RangeSet.of(epoch.first(), position.version()));
+    for (Epoch epoch : forks.epochs(position.actor())) {
+      long first = epoch.id() == position.epoch() ? epoch.first() : epoch.firstOfRange(position);
+      if (first != 0 && first <= position.version()) {
+        syncClient.confirmed().confirm(position.actor(), RangeSet.of(first, position.version()));
       }
     }
   }
@@ -530,6 +533,7 @@ public final class NodeStateMachine {
           SyncMessage.Rejected _,
           SyncMessage.Request _,
           SyncMessage.DependsOn _,
+          SyncMessage.Provisional _,
           SyncMessage.RequestDone _,
           SyncMessage.WantSnapshot _,
           SyncMessage.SnapshotPart _,
@@ -568,6 +572,7 @@ public final class NodeStateMachine {
     isLeaving = true;
     syncClient.leave(out);
     syncServer.leave();
+    waits.acknowledgeWritesOf(swim.neighbors(), out);
     swim.leave(now, out);
   }
 

@@ -2,11 +2,15 @@ package dev.verdigris.sync;
 
 import dev.verdigris.model.ActorGroup;
 import dev.verdigris.model.ActorId;
+import dev.verdigris.model.ActorRecords;
+import dev.verdigris.model.ActorVersions;
+import dev.verdigris.model.ProvisionalState;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.protocol.GcHorizon;
 import dev.verdigris.protocol.Need;
 import dev.verdigris.protocol.SyncMessage;
+import dev.verdigris.protocol.SyncState;
 import dev.verdigris.time.Moment;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -21,8 +25,10 @@ final class ClientSession {
   /// session achieved nothing.
   final long progressAtStart;
 
-  /// The local actor's versions when the session started. The peer has them if its digest is equal.
-  RangeSet ownVersionsAtStart = RangeSet.EMPTY;
+  /// The local versions when the session started. The peer has them where its digests are equal.
+  ActorRecords recordsAtStart = ActorRecords.EMPTY;
+
+  ProvisionalState peerProvisional = ProvisionalState.NONE;
 
   /// Ranges that the peer has and this node is missing, and that have not been requested yet.
   final ArrayDeque<Need> unrequested = new ArrayDeque<>();
@@ -90,6 +96,21 @@ final class ClientSession {
   /// Returns the groups that the peer's state omits because both nodes have the same versions.
   List<ActorGroup> equalGroups() {
     return comparison == null ? List.of() : comparison.equal();
+  }
+
+  /// Returns the versions of an actor that the peer is known to have, given the state that it has sent.
+  RangeSet peerVersions(SyncState remote, ActorId actor) {
+    ActorVersions listed = remote.actors().get(actor);
+    if (listed != null) {
+      return listed.completeVersions();
+    }
+    return equalGroups().stream().anyMatch(group -> group.contains(actor))
+        ? versionsAtStart(actor)
+        : RangeSet.EMPTY;
+  }
+
+  RangeSet versionsAtStart(ActorId actor) {
+    return recordsAtStart.versionsOf(actor).completeVersions();
   }
 
   /// Returns the groups in which either node may be stale, but which the peer's state omits.

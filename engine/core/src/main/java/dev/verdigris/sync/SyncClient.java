@@ -7,6 +7,7 @@ import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.ClusterId;
 import dev.verdigris.model.DbVersion;
+import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.EpochDigest;
@@ -34,6 +35,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -78,7 +80,7 @@ public final class SyncClient {
   private final RoundBackoff backoff;
   private final SyncPeerSelector peerSelector;
   private final UnaryOperator<List<Peer>> candidates;
-  private final ConfirmedVersions confirmed = new ConfirmedVersions();
+  private final ConfirmedVersions confirmed;
   private final TreeMap<SyncId, ClientSession> sessions = new TreeMap<>();
 
   /// Closed sessions whose changesets have not all been applied. Each keeps its requested ranges
@@ -129,6 +131,7 @@ public final class SyncClient {
     this.cluster = self.cluster();
 
     this.localState = localState;
+    confirmed = new ConfirmedVersions(this.self, localState);
     this.provisional = provisional;
     this.lag = lag;
     this.shared = shared;
@@ -349,7 +352,7 @@ public final class SyncClient {
     peerSelector.recordAttempt(peer.actor(), now);
     Timestamp startedAt = clock.now();
     var session = new ClientSession(peer.actor(), check, progress, startedAt, now);
-    session.ownVersionsAtStart = localState.get(self).completeVersions();
+    session.recordsAtStart = localState.records();
     sessions.put(id, session);
     SyncInvariants.checkClient(config, sessions.values(), draining.size(), shared.gate());
     out.accept(new Effect.EmitEvent(new Event.SyncStarted(id, peer.actor())));
@@ -404,9 +407,10 @@ public final class SyncClient {
           planRequests(id, session, state, now, out);
       case SyncMessage.Equal(var peerTime) when !session.hasState -> {
         recordCaughtUp(session, peerTime, out);
-        confirmed.onPeerState(session.ownVersionsAtStart);
+        confirmed.onPeerState(session::versionsAtStart);
         catchUp.onEqualState(session.peer, session.peerCatchingUp);
         provisional.onWholePeerState(session.peer, Collections.emptySortedMap(), now);
+        repairStranded(session, session::versionsAtStart, out);
         close(id, SyncEnd.DONE, out);
       }
       case SyncMessage.Rejected(var reason) when !session.hasState -> {
@@ -415,6 +419,10 @@ public final class SyncClient {
         }
         close(id, SyncEnd.REJECTED, out);
       }
+      case SyncMessage.Provisional(var state) when !session.hasState ->
+          session.peerProvisional = state;
+      case SyncMessage.Provisional(var state) when session.requestsOutstanding > 0 ->
+          provisional.adopt(session.peer, state);
       case SyncMessage.DependsOn(var dependencies) when session.requestsOutstanding > 0 ->
           provisional.onDependencies(session.peer, dependencies);
       case SyncMessage.RequestDone _ when session.requestsOutstanding > 0 -> {
@@ -442,6 +450,7 @@ public final class SyncClient {
           SyncMessage.Epochs _,
           SyncMessage.Request _,
           SyncMessage.DependsOn _,
+          SyncMessage.Provisional _,
           SyncMessage.Changes _,
           SyncMessage.WantSnapshot _,
           SyncMessage.SnapshotPart _,
@@ -527,11 +536,8 @@ public final class SyncClient {
     ActorVersions peerViewOfSelf =
         remote.actors().getOrDefault(self, listsSelf ? ActorVersions.EMPTY : localState.get(self));
     checkForLostHistory(id, session, peerViewOfSelf, out);
-    if (listsSelf) {
-      confirmed.onPeerState(peerViewOfSelf.completeVersions());
-    } else if (session.equalGroups().stream().anyMatch(group -> group.contains(self))) {
-      confirmed.onPeerState(session.ownVersionsAtStart);
-    }
+    Function<ActorId, RangeSet> offered = actor -> session.peerVersions(remote, actor);
+    confirmed.onPeerState(offered);
     var peer =
         new PeerState(
             session.peer,
@@ -543,12 +549,20 @@ public final class SyncClient {
             hasOnePeer);
     if (shared.gate().admits(peer, localState.state(), now, out) && !session.check.hasFailed()) {
       acceptState(session, state, now);
+      repairStranded(session, offered, out);
       sendNextRequests(id, session, out);
     } else {
       catchUp.onUnusable(session.peer);
       List<SyncId> ending =
           shared.gate().isComparing() ? List.copyOf(sessions.keySet()) : List.of(id);
       ending.forEach(each -> close(each, SyncEnd.REJECTED, out));
+    }
+  }
+
+  private void repairStranded(
+      ClientSession session, Function<ActorId, RangeSet> offered, Consumer<? super Effect> out) {
+    if (provisional.beginRepair(session.peer, offered, session.peerProvisional)) {
+      out.accept(new Effect.RepairRows(session.peer));
     }
   }
 

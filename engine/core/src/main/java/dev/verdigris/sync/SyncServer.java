@@ -7,8 +7,8 @@ import dev.verdigris.model.ActorRecord;
 import dev.verdigris.model.ActorRecords;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.ClusterId;
-import dev.verdigris.model.Dependencies;
 import dev.verdigris.model.Epoch;
+import dev.verdigris.model.ProvisionalState;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.model.VersionRange;
 import dev.verdigris.protocol.Effect;
@@ -67,7 +67,7 @@ public final class SyncServer {
     final ActorRecords baseline;
 
     /// The provisional versions that were last sent to the client.
-    Dependencies announced = Dependencies.NONE;
+    ProvisionalState announced = ProvisionalState.NONE;
 
     final ArrayDeque<List<Need>> waiting = new ArrayDeque<>();
     boolean serving;
@@ -144,6 +144,7 @@ public final class SyncServer {
     if (comparesGroups
         ? first.recordsHash() == localState.recordsHash()
         : first.digest() == localState.digest()) {
+      sendProvisional(id, out);
       out.accept(new Effect.SendSync(id, new SyncMessage.Equal(clock.now())));
       out.accept(new Effect.CloseSync(id, SyncEnd.DONE));
       return;
@@ -234,9 +235,17 @@ public final class SyncServer {
       SyncId id, Session session, SyncState state, Comparison start, Consumer<? super Effect> out) {
     session.offersSnapshot = start.snapshotBytes() > 0;
     SyncState advertised = AdvertisedSyncState.of(state, self);
+    sendProvisional(id, out);
     out.accept(
         new Effect.SendSync(
             id, new SyncMessage.State(start.clock(), advertised, start.snapshotBytes())));
+  }
+
+  private void sendProvisional(SyncId id, Consumer<? super Effect> out) {
+    ProvisionalState state = provisional.state();
+    if (!state.isEmpty()) {
+      out.accept(new Effect.SendSync(id, new SyncMessage.Provisional(state)));
+    }
   }
 
   /// Closes any open session with the peer. A peer needs only one, so a new session means that the
@@ -294,6 +303,7 @@ public final class SyncServer {
           SyncMessage.Equal _,
           SyncMessage.Rejected _,
           SyncMessage.DependsOn _,
+          SyncMessage.Provisional _,
           SyncMessage.Changes _,
           SyncMessage.RequestDone _,
           SyncMessage.WantSnapshot _,
@@ -354,12 +364,11 @@ public final class SyncServer {
             case Need.Whole(_, var range) -> range;
             case Need.Part(_, var version, _) -> VersionRange.single(version);
           };
-      Dependencies needed =
-          provisional.dependenciesOf(
-              need.actor(), versions.first().value(), versions.last().value());
+      ProvisionalState needed =
+          provisional.stateOf(need.actor(), versions.first().value(), versions.last().value());
       if (!needed.isEmpty() && !needed.equals(session.announced)) {
         session.announced = needed;
-        out.accept(new Effect.SendSync(id, new SyncMessage.DependsOn(needed.limited(self))));
+        out.accept(new Effect.SendSync(id, new SyncMessage.Provisional(needed)));
       }
     }
   }

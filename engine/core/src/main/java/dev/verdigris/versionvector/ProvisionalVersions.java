@@ -4,14 +4,15 @@ import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.Dependencies;
+import dev.verdigris.model.ProvisionalState;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.time.Moment;
 import java.time.Duration;
 import java.util.Collections;
-import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Tracks the versions that may be stored without their effect. Confined to the event loop.
@@ -21,15 +22,13 @@ import org.jspecify.annotations.Nullable;
 /// keeps one set, of such changesets and of all their [Dependencies]. The versions in the set are
 /// *provisional* until every one of them is stored. See `docs/design/sync.md#provisional-versions`.
 public final class ProvisionalVersions {
-  /// A version that no peer has offered for this long may be lost with its writer. From then on, it
-  /// keeps only that writer's versions provisional.
+  /// A version that no peer has offered for this long may be lost with its writer. The set is then
+  /// [stranded][StrandedVersions], so that it does not hold back the versions of later syncs.
   static final Duration UNAVAILABLE_AFTER = Duration.ofMinutes(1);
-
-  /// After this further time, this node stops waiting for such a version.
-  static final Duration FORGOTTEN_AFTER = Duration.ofHours(1);
 
   private final ActorId self;
   private final VersionVectorView stored;
+  private final StrandedVersions stranded;
 
   /// The provisional versions. While it has holders, every version is provisional.
   private Dependencies awaited = Dependencies.NONE;
@@ -43,31 +42,33 @@ public final class ProvisionalVersions {
 
   private Moment stalledSince = Moment.START;
 
-  /// The unavailable versions, and the provisional ones of the same actors.
-  private Dependencies abandoned = Dependencies.NONE;
-
-  private Moment abandonedAt = Moment.START;
-
   /// What the database has; null if that is not known, because a batch has failed.
-  private @Nullable Dependencies saved = Dependencies.NONE;
+  private @Nullable ProvisionalState saved = ProvisionalState.NONE;
+
+  /// The stranded versions at the last batch, even if that has failed.
+  private Dependencies strandedAtBatch = Dependencies.NONE;
 
   public ProvisionalVersions(ActorId self, VersionVectorView stored) {
     this.self = self;
     this.stored = stored;
+    stranded = new StrandedVersions(self, stored);
   }
 
   /// Resumes with the last result of [#takeUnsaved] that the database has stored.
-  public void load(Dependencies persisted) {
+  public void load(ProvisionalState persisted) {
     saved = persisted;
-    awaited = persisted;
-    awaitStatesOf(persisted.holders());
+    awaited = persisted.awaited();
+    stranded.add(persisted.stranded());
+    strandedAtBatch = stranded.versions();
+    awaitStatesOf(awaited.holders());
     onVersionsChanged();
   }
 
   /// Returns whether any version from `first` to `last` is provisional. A local one never is.
   public boolean intersects(ActorId actor, long first, long last) {
     return !actor.equals(self)
-        && (awaited.intersects(actor, first, last) || abandoned.intersects(actor, first, last));
+        && (awaited.intersects(actor, first, last)
+            || stranded.versions().intersects(actor, first, last));
   }
 
   /// Returns whether this node waits for versions that it can expect to receive.
@@ -75,13 +76,22 @@ public final class ProvisionalVersions {
     return !awaited.isEmpty();
   }
 
-  /// Returns what a peer needs besides this node's stored versions if it receives these from this node.
-  public Dependencies dependenciesOf(ActorId actor, long first, long last) {
+  public ProvisionalState state() {
+    return new ProvisionalState(awaited.limited(self), stranded.versions());
+  }
+
+  /// Returns the part of the [#state] that a peer adopts if it receives these versions from this node.
+  public ProvisionalState stateOf(ActorId actor, long first, long last) {
     if (actor.equals(self)) {
-      return Dependencies.NONE;
+      return ProvisionalState.NONE;
     }
-    return (awaited.intersects(actor, first, last) ? awaited : Dependencies.NONE)
-        .plus(abandoned.intersects(actor, first, last) ? abandoned : Dependencies.NONE);
+    Dependencies lost = stranded.versions();
+    // Without the holders, which nodes would otherwise keep passing to each other.
+    return new ProvisionalState(
+        awaited.intersects(actor, first, last) ? awaited.limited(self) : Dependencies.NONE,
+        lost.get(actor).intersects(first, last)
+            ? Dependencies.of(lost.versions())
+            : Dependencies.NONE);
   }
 
   /// Records that a peer with this state has begun to send changesets.
@@ -93,7 +103,18 @@ public final class ProvisionalVersions {
 
   /// Records further dependencies of the changesets that a peer is about to send.
   public void onDependencies(ActorId peer, Dependencies announced) {
-    add(missing(announced).minus(abandoned), peer);
+    add(missing(announced), peer);
+  }
+
+  /// Records that a peer is about to send versions that are provisional there.
+  public void adopt(ActorId peer, ProvisionalState onPeer) {
+    stranded.add(missing(onPeer.stranded()));
+    Dependencies needed = missing(onPeer.awaited());
+    if (needed.overlaps(stranded.versions())) {
+      stranded.add(needed); // Otherwise nodes would keep restarting each other's wait.
+    } else {
+      add(needed, peer);
+    }
   }
 
   /// Records a changeset from sync, before it is queued.
@@ -112,18 +133,24 @@ public final class ProvisionalVersions {
         || stored.get(chunk.actor()).contains(chunk)) {
       return;
     }
-    if (!missing(needed).isEmpty() || !needed.minus(awaited).equals(needed)) {
+    if (needed.overlaps(stranded.versions())) {
+      stranded.add(Dependencies.of(Collections.singletonMap(chunk.actor(), versionsOf(chunk))));
+    }
+    if (!missing(needed).isEmpty() || needed.overlaps(awaited)) {
       onDependencies(chunk.actor(), needed);
       add(chunk, chunk.actor());
     }
   }
 
+  private static RangeSet versionsOf(Changeset changeset) {
+    return switch (changeset) {
+      case Changeset.Full full -> RangeSet.of(full.version().value(), full.version().value());
+      case Changeset.Cleared cleared -> RangeSet.of(cleared.versions());
+    };
+  }
+
   private void add(Changeset changeset, ActorId holder) {
-    RangeSet versions =
-        switch (changeset) {
-          case Changeset.Full full -> RangeSet.of(full.version().value(), full.version().value());
-          case Changeset.Cleared cleared -> RangeSet.of(cleared.versions());
-        };
+    RangeSet versions = versionsOf(changeset);
     if (awaited.holders().isEmpty() && !awaited.get(changeset.actor()).containsAll(versions)) {
       add(missing(Dependencies.of(Collections.singletonMap(changeset.actor(), versions))), holder);
     }
@@ -144,18 +171,16 @@ public final class ProvisionalVersions {
   ///
   /// @param state may omit the actors of which the peer has nothing that this node is missing
   public void onWholePeerState(ActorId peer, SortedMap<ActorId, ActorVersions> state, Moment now) {
-    if (now.since(abandonedAt).compareTo(FORGOTTEN_AFTER) >= 0) {
-      abandoned = Dependencies.NONE;
-    }
     if (unlisted.containsKey(peer)) {
       unlisted.remove(peer);
       awaited = missing(awaited); // frees space, and changes nothing while there are holders
       add(missingFrom(state), peer);
     }
     unlisted.replaceAll((_, since) -> since == null ? now : since);
-    unlisted.values().removeIf(since -> since != null && isUnavailable(since, now));
-    if (isWaiting()) {
-      abandonUnavailable(state, now);
+    if (unlisted.values().stream().anyMatch(since -> since != null && isUnavailable(since, now))) {
+      strandAwaited();
+    } else if (isWaiting()) {
+      strandIfStalled(state, now);
     }
     onVersionsChanged();
   }
@@ -164,7 +189,7 @@ public final class ProvisionalVersions {
     return now.since(since).compareTo(UNAVAILABLE_AFTER) >= 0;
   }
 
-  private void abandonUnavailable(SortedMap<ActorId, ActorVersions> state, Moment now) {
+  private void strandIfStalled(SortedMap<ActorId, ActorVersions> state, Moment now) {
     Dependencies stillStalled = without(missing(stalled), state);
     if (stillStalled.isEmpty() || !stillStalled.equals(stalled)) {
       stalled =
@@ -173,41 +198,42 @@ public final class ProvisionalVersions {
               : stillStalled;
       stalledSince = now;
     } else if (isUnavailable(stalledSince, now)) {
-      Dependencies obtainable = missing(awaited).minus(stalled);
-      Dependencies ofSameActors =
-          stalled.map((actor, _) -> awaited.get(actor).minus(obtainable.get(actor)));
-      Dependencies all = abandoned.plus(ofSameActors);
-      abandoned = all.isTooLarge() ? ofSameActors : all;
-      abandonedAt = now;
-      awaited = awaited.minus(ofSameActors);
-      stalled = Dependencies.NONE;
+      strandAwaited();
     }
+  }
+
+  private void strandAwaited() {
+    stranded.add(awaited);
+    awaited = Dependencies.NONE;
+    stalled = Dependencies.NONE;
+    unlisted.clear();
+  }
+
+  /// Returns whether the caller must repair the local rows from this peer, and then call [#onRepairEnded].
+  ///
+  /// @param offered returns the versions of an actor that the peer has stored
+  public boolean beginRepair(
+      ActorId peer, Function<ActorId, RangeSet> offered, ProvisionalState onPeer) {
+    return stranded.beginRepair(peer, offered, onPeer);
+  }
+
+  /// The versions that were synced during a repair share its result, because the stranded ones may have
+  /// overwritten them, or the reverse.
+  public void onRepairEnded(boolean succeeded) {
+    awaited = awaited.plus(stranded.endRepair(succeeded));
+    if (!succeeded) {
+      strandAwaited();
+    }
+    onVersionsChanged();
   }
 
   /// Releases the versions whose dependencies are stored. Call it after updating the version vector.
   public void onVersionsChanged() {
-    if (!unlisted.isEmpty() || !areStored(awaited)) {
-      return;
+    if (unlisted.isEmpty() && !stranded.isRepairing() && stored.containsAll(awaited)) {
+      awaited = Dependencies.NONE;
+      stalled = Dependencies.NONE;
+      stranded.releaseIfStored();
     }
-    awaited = Dependencies.NONE;
-    stalled = Dependencies.NONE;
-    if (!abandoned.isEmpty()) {
-      abandoned =
-          abandoned.map((actor, versions) -> isStored(actor, versions) ? RangeSet.EMPTY : versions);
-    }
-  }
-
-  private boolean areStored(Dependencies needed) {
-    for (Map.Entry<ActorId, RangeSet> entry : needed.versions().entrySet()) {
-      if (!isStored(entry.getKey(), entry.getValue())) {
-        return false;
-      }
-    }
-    return true;
-  }
-
-  private boolean isStored(ActorId actor, RangeSet versions) {
-    return stored.get(actor).completeVersions().containsAll(versions);
   }
 
   private Dependencies missingFrom(SortedMap<ActorId, ActorVersions> peerState) {
@@ -218,7 +244,7 @@ public final class ProvisionalVersions {
   }
 
   private Dependencies missing(Dependencies versions) {
-    return versions.map(this::missing);
+    return stored.missing(versions);
   }
 
   private RangeSet missing(ActorId actor, RangeSet versions) {
@@ -232,9 +258,19 @@ public final class ProvisionalVersions {
             listed.minus(state.getOrDefault(actor, ActorVersions.EMPTY).completeVersions()));
   }
 
+  /// Returns whether the stranded versions have changed, which must be stored even on an idle node.
+  public boolean needsBatch() {
+    return !stranded.versions().equals(strandedAtBatch);
+  }
+
   /// Returns what the next batch must store in its transaction, or null if that has not changed.
-  public @Nullable Dependencies takeUnsaved() {
-    Dependencies current = awaited.plus(abandoned);
+  public @Nullable ProvisionalState takeUnsaved() {
+    strandedAtBatch = stranded.versions();
+    // A restart makes a running repair fail.
+    ProvisionalState current =
+        stranded.isRepairing()
+            ? new ProvisionalState(Dependencies.NONE, strandedAtBatch.plus(awaited))
+            : new ProvisionalState(awaited, strandedAtBatch);
     if (current.equals(saved)) {
       return null;
     }

@@ -3,9 +3,12 @@ package dev.verdigris.versionvector;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorRecords;
 import dev.verdigris.model.ActorVersions;
+import dev.verdigris.model.Dependencies;
 import dev.verdigris.model.Epoch;
 import dev.verdigris.model.InvariantViolationError;
+import dev.verdigris.model.RangeSet;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 
 /// The state machine's copy of the last published version vector. It may lag slightly behind the
@@ -61,5 +64,20 @@ public final class VersionVectorView {
 
   private static long missing(ActorVersions actorVersions) {
     return actorVersions.gaps().count() + actorVersions.partials().size();
+  }
+
+  /// Removes the stored versions from `needed`.
+  Dependencies missing(Dependencies needed) {
+    return needed.map((actor, versions) -> versions.minus(get(actor).completeVersions()));
+  }
+
+  /// Returns whether every version that `needed` lists is stored.
+  boolean containsAll(Dependencies needed) {
+    for (Map.Entry<ActorId, RangeSet> entry : needed.versions().entrySet()) {
+      if (!get(entry.getKey()).completeVersions().containsAll(entry.getValue())) {
+        return false;
+      }
+    }
+    return true;
   }
 }

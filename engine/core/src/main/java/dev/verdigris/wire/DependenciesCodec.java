@@ -3,29 +3,39 @@ package dev.verdigris.wire;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Dependencies;
 import dev.verdigris.model.MalformedMessageException;
+import dev.verdigris.model.ProvisionalState;
 import dev.verdigris.model.RangeSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Encodes and decodes [Dependencies], within a message or for the database.
+/// Encodes and decodes [Dependencies] and [ProvisionalState], within a message or for the database.
 public final class DependenciesCodec {
   private static final int CAPACITY_BYTES = 128;
 
   private DependenciesCodec() {}
 
-  public static byte[] encode(Dependencies dependencies) {
+  public static byte[] encode(ProvisionalState state) {
     var out = new WireWriter(CAPACITY_BYTES, WireFormat.PUSH_BYTES_MAX);
-    write(out, dependencies);
+    writeState(out, state);
     return out.toBytes();
   }
 
   /// Returns no dependencies if the bytes are damaged, because the stored versions are valid without them.
-  public static Dependencies decode(byte[] stored) {
+  public static ProvisionalState decode(byte[] stored) {
     try {
-      return read(new WireReader(stored));
+      return readState(new WireReader(stored));
     } catch (MalformedMessageException _) {
-      return Dependencies.NONE;
+      return ProvisionalState.NONE;
     }
+  }
+
+  static void writeState(WireWriter out, ProvisionalState state) {
+    write(out, state.awaited());
+    write(out, state.stranded());
+  }
+
+  static ProvisionalState readState(WireReader in) throws MalformedMessageException {
+    return new ProvisionalState(read(in), read(in));
   }
 
   static void write(WireWriter out, Dependencies dependencies) {

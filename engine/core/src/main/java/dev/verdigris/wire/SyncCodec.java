@@ -88,6 +88,10 @@ public final class SyncCodec {
         out.u8(WireFormat.SYNC_CHANGES);
         writeChanges(out, changeset);
       }
+      case SyncMessage.Provisional(var state) -> {
+        out.u8(WireFormat.SYNC_PROVISIONAL);
+        DependenciesCodec.writeState(out, state);
+      }
       case SyncMessage.DependsOn(var dependencies) -> {
         out.u8(WireFormat.SYNC_DEPENDS_ON);
         DependenciesCodec.write(out, dependencies);
@@ -140,6 +144,8 @@ public final class SyncCodec {
             ? new Decoded.Unknown<>(kind)
             : known(new SyncMessage.Changes(changeset), in);
       }
+      case WireFormat.SYNC_PROVISIONAL ->
+          known(new SyncMessage.Provisional(DependenciesCodec.readState(in)), in);
       case WireFormat.SYNC_DEPENDS_ON ->
           known(new SyncMessage.DependsOn(DependenciesCodec.read(in)), in);
       case WireFormat.SYNC_REQUEST_DONE -> known(new SyncMessage.RequestDone(), in);

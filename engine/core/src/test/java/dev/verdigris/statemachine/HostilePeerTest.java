@@ -246,6 +246,7 @@ class HostilePeerTest {
             Effect.SaveGcState _,
             Effect.AllowTombstoneGc _,
             Effect.CompareKeys _,
+            Effect.RepairRows _,
             Effect.Reissue _,
             Effect.WaitEnded _ -> {}
       }

@@ -198,6 +198,7 @@ final class TestCluster {
         case Effect.ResolveBootstrap _ ->
             feedLater(
                 Duration.ofMillis(1), new Input.BootstrapResolved(List.of(address(0), address(1))));
+        case Effect.RepairRows _ -> feedLater(Duration.ofMillis(1), new Input.RowsRepaired(true));
         case Effect.Rebroadcast(var own) ->
             feedLater(Duration.ofMillis(1), new Input.LocalChunkRead(store.chunks(own).getLast()));
         case Effect.SaveMembers _,

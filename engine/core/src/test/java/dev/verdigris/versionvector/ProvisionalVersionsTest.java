@@ -1,6 +1,5 @@
 package dev.verdigris.versionvector;
 
-import static dev.verdigris.versionvector.ProvisionalVersions.FORGOTTEN_AFTER;
 import static dev.verdigris.versionvector.ProvisionalVersions.UNAVAILABLE_AFTER;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -11,6 +10,7 @@ import dev.verdigris.model.CausalContext;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.Dependencies;
+import dev.verdigris.model.ProvisionalState;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.Seq;
 import dev.verdigris.model.SeqRange;
@@ -62,8 +62,8 @@ class ProvisionalVersionsTest {
   void provisionalVersionPassesItsDependenciesToAPeer() {
     syncWithoutTheLastVersionOfB();
 
-    assertThat(provisional.dependenciesOf(A, 3, 3).get(B).contains(2)).isTrue();
-    assertThat(provisional.dependenciesOf(SELF, 1, 3).isEmpty()).isTrue();
+    assertThat(provisional.stateOf(A, 3, 3).awaited().get(B).contains(2)).isTrue();
+    assertThat(provisional.stateOf(SELF, 1, 3).isEmpty()).isTrue();
   }
 
   @Test
@@ -79,7 +79,7 @@ class ProvisionalVersionsTest {
     assertThat(provisional.intersects(A, 1, 3)).isTrue();
 
     store(B, 2);
-    assertThat(provisional.takeUnsaved()).isEqualTo(Dependencies.NONE);
+    assertThat(provisional.takeUnsaved()).isEqualTo(ProvisionalState.NONE);
   }
 
   @Test
@@ -96,19 +96,56 @@ class ProvisionalVersionsTest {
   }
 
   @Test
-  void lostVersionBlocksOtherWritersForAMinuteAndItsOwnForAnHour() {
-    syncWithoutTheLastVersionOfB();
+  void strandedVersionsOutlastTimeAndRestartsUntilTheLostOneArrives() {
+    strand();
+    assertThat(provisional.needsBatch()).isTrue();
+    byte[] saved = DependenciesCodec.encode(requireNonNull(provisional.takeUnsaved()));
+    provisional = new ProvisionalVersions(SELF, stored);
+    provisional.load(DependenciesCodec.decode(saved));
     hearFrom(A, state(3, 1), Duration.ofDays(1));
-    assertThat(provisional.intersects(A, 1, 3)).as("time in isolation does not count").isTrue();
 
-    hearFrom(A, state(3, 1), UNAVAILABLE_AFTER);
+    assertThat(provisional.isWaiting()).isFalse();
+    assertThat(provisional.intersects(A, 1, 3)).isTrue();
+    assertThat(beginRepair(B, state(3, 2), ProvisionalState.NONE)).as("a sync suffices").isFalse();
+    store(B, 2);
+    assertThat(provisional.state()).isEqualTo(ProvisionalState.NONE);
+  }
+
+  @Test
+  void repairReleasesOnlyWhatIsSettledOnThePeer() {
+    strand();
+    var onPeer = new ProvisionalState(Dependencies.NONE, versionOf(B, 1));
+
+    assertThat(beginRepair(A, state(3, 1), onPeer)).isTrue();
+    assertThat(provisional.intersects(A, 1, 3)).isTrue();
+    provisional.onRepairEnded(true);
+
     assertThat(provisional.intersects(A, 1, 3)).isFalse();
     assertThat(provisional.intersects(B, 1, 1)).isTrue();
-    provisional.onDependencies(A, versionOf(B, 2));
-    assertThat(provisional.isWaiting()).as("a peer cannot restart the wait").isFalse();
+    assertThat(beginRepair(A, state(3, 1), onPeer)).as("a second repair").isFalse();
+  }
 
-    hearFrom(A, state(3, 1), FORGOTTEN_AFTER);
-    assertThat(provisional.intersects(B, 1, 1)).isFalse();
+  @Test
+  void failedRepairAlsoStrandsWhatWasSyncedMeanwhile() {
+    strand();
+    assertThat(beginRepair(A, state(4, 1), ProvisionalState.NONE)).isTrue();
+    provisional.onSyncBegun(A, state(4, 1), true);
+    store(A, 4);
+
+    provisional.onRepairEnded(false);
+
+    assertThat(provisional.state().stranded().get(A)).isEqualTo(RangeSet.of(1, 4));
+  }
+
+  @Test
+  void peerThatStillAwaitsALostVersionDoesNotRestartTheWait() {
+    strand();
+
+    provisional.adopt(
+        A, new ProvisionalState(versionOf(B, 2).plus(versionOf(A, 4)), Dependencies.NONE));
+
+    assertThat(provisional.isWaiting()).isFalse();
+    assertThat(provisional.intersects(A, 4, 4)).isTrue();
   }
 
   @Test
@@ -142,11 +179,29 @@ class ProvisionalVersionsTest {
       large.put(new ActorId(1, i), upTo(1));
     }
     provisional.onSyncBegun(B, large, true);
-    assertThat(provisional.takeUnsaved()).isEqualTo(Dependencies.onAllOf(B));
+    assertThat(provisional.state().awaited()).isEqualTo(Dependencies.onAllOf(B));
 
     hearFrom(A, state(0, 0), Duration.ZERO);
     hearFrom(A, state(0, 0), UNAVAILABLE_AFTER);
     assertThat(provisional.isWaiting()).isFalse();
+    assertThat(provisional.intersects(A, 1, 1)).isTrue();
+
+    assertThat(beginRepair(A, state(0, 0), ProvisionalState.NONE)).isTrue();
+    provisional.onRepairEnded(true);
+    assertThat(provisional.state()).isEqualTo(ProvisionalState.NONE);
+  }
+
+  private void strand() {
+    syncWithoutTheLastVersionOfB();
+    hearFrom(A, state(3, 1), Duration.ofDays(1));
+    assertThat(provisional.isWaiting()).as("time in isolation does not count").isTrue();
+    hearFrom(A, state(3, 1), UNAVAILABLE_AFTER);
+  }
+
+  private boolean beginRepair(
+      ActorId peer, SortedMap<ActorId, ActorVersions> state, ProvisionalState onPeer) {
+    return provisional.beginRepair(
+        peer, actor -> state.getOrDefault(actor, ActorVersions.EMPTY).completeVersions(), onPeer);
   }
 
   private void syncWithoutTheLastVersionOfB() {

@@ -12,6 +12,7 @@ import dev.verdigris.model.Dependencies;
 import dev.verdigris.model.NodeAddress;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.PartialVersion;
+import dev.verdigris.model.ProvisionalState;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.Seq;
 import dev.verdigris.model.SeqRange;
@@ -143,7 +144,8 @@ final class RandomMessages {
   }
 
   SyncMessage syncMessage() {
-    return switch (random.nextInt(19)) {
+    return switch (random.nextInt(20)) {
+      case 19 -> new SyncMessage.Provisional(new ProvisionalState(dependencies(), dependencies()));
       case 18 ->
           new SyncMessage.DependsOn(
               random.nextBoolean() ? Dependencies.onAllOf(actor()) : dependencies());

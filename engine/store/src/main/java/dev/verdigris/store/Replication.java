@@ -6,7 +6,7 @@ import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
-import dev.verdigris.model.Dependencies;
+import dev.verdigris.model.ProvisionalState;
 import dev.verdigris.model.VersionRange;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.EpochState;
@@ -34,7 +34,7 @@ public interface Replication {
   SortedMap<ActorId, ActorVersions> readableVersions();
 
   /// Returns the provisional versions that were last [stored][Effect.Apply#provisional].
-  Dependencies loadProvisionalVersions();
+  ProvisionalState loadProvisionalVersions();
 
   /// Reads the version vector from the database, rather than from memory as [#versionVector] does.
   SortedMap<ActorId, ActorVersions> storedVersionVector();

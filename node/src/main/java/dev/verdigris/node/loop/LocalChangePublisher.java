@@ -8,6 +8,7 @@ import dev.verdigris.model.DbVersion;
 import dev.verdigris.node.transport.LargeRowLimits;
 import dev.verdigris.protocol.EpochState;
 import dev.verdigris.protocol.Input;
+import dev.verdigris.store.BroadcastRead;
 import dev.verdigris.store.Commit;
 import dev.verdigris.store.Replication;
 import java.lang.System.Logger.Level;
@@ -32,7 +33,8 @@ public final class LocalChangePublisher {
 
   private final AtomicReference<? extends @Nullable Replication> store;
   private final Inbox inbox;
-  private final ArrayBlockingQueue<Job> jobs = new ArrayBlockingQueue<>(COMMITS_WAITING_MAX);
+  private final ArrayBlockingQueue<BroadcastRead> jobs =
+      new ArrayBlockingQueue<>(COMMITS_WAITING_MAX);
   private final LongAdder skipped = new LongAdder();
   private final Thread thread;
   private volatile boolean hasHadPeer;
@@ -40,11 +42,6 @@ public final class LocalChangePublisher {
   /// The earlier versions of the last commit that found no job waiting. Later jobs share them, which
   /// saves memory. Only [#committed] uses this field, and its calls do not overlap.
   private SortedMap<ActorId, ActorVersions> earlier = Collections.emptySortedMap();
-
-  /// @param earlier versions that were stored before the commit
-  /// @param lastChunkOnly whether to publish only the last chunk of the version
-  private record Job(
-      DbVersion version, SortedMap<ActorId, ActorVersions> earlier, boolean lastChunkOnly) {}
 
   /// @param store must be set before the first commit
   public LocalChangePublisher(AtomicReference<? extends @Nullable Replication> store, Inbox inbox) {
@@ -82,16 +79,16 @@ public final class LocalChangePublisher {
     }
     if (changes == null && hasHadPeer) {
       earlier = jobs.isEmpty() ? commit.earlierVersions() : earlier;
-      enqueue(new Job(commit.version(), earlier, false));
+      enqueue(new BroadcastRead(commit.version(), earlier, false));
     }
   }
 
   /// Passes the last chunk of a version to the event loop again.
   public void republishLastChunk(DbVersion version) {
-    enqueue(new Job(version, Collections.emptySortedMap(), true));
+    enqueue(BroadcastRead.rebroadcast(version));
   }
 
-  private void enqueue(Job job) {
+  private void enqueue(BroadcastRead job) {
     while (!jobs.offer(job)) {
       if (jobs.poll() != null) {
         skipped.increment();
@@ -111,7 +108,7 @@ public final class LocalChangePublisher {
     }
   }
 
-  private void read(Job job) {
+  private void read(BroadcastRead job) {
     try {
       produce(job);
     } catch (StoppedException stopping) {
@@ -127,7 +124,7 @@ public final class LocalChangePublisher {
     }
   }
 
-  private void produce(Job job) {
+  private void produce(BroadcastRead job) {
     Objects.requireNonNull(store.get())
         .readForBroadcast(
             job.version(),
@@ -140,9 +137,7 @@ public final class LocalChangePublisher {
 
               @Override
               public void accept(Changeset changeset) {
-                if (changeset instanceof Changeset.Full chunk
-                    && chunk.isFitForBroadcast()
-                    && (!job.lastChunkOnly() || isFitForRebroadcast(chunk))) {
+                if (changeset instanceof Changeset.Full chunk && job.includes(chunk)) {
                   try {
                     inbox.putLocalChunk(chunk);
                   } catch (InterruptedException _) {
@@ -152,12 +147,6 @@ public final class LocalChangePublisher {
                 }
               }
             });
-  }
-
-  /// An old version may be empty because its tombstones were collected. A stale peer would then count it
-  /// as applied, although it has kept the rows.
-  private static boolean isFitForRebroadcast(Changeset.Full chunk) {
-    return chunk.seqs().last().equals(chunk.lastSeq()) && !chunk.changes().isEmpty();
   }
 
   /// Returns how many commits were not broadcast because the queue was full or they could not be

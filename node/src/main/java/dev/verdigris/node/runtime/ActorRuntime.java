@@ -8,6 +8,7 @@ import dev.verdigris.memory.MemoryUse;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ClusterId;
 import dev.verdigris.model.NodeAddress;
+import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.net.FailureReason;
 import dev.verdigris.net.QuicTransport;
@@ -123,6 +124,9 @@ final class ActorRuntime implements NodeContext, ReplicaVerifier.Host {
   /// Null unless the node stops. An actor that only restarts keeps its database.
   private volatile @Nullable Deadline handoverDeadline;
 
+  /// The versions that no peer had confirmed when the previous actor ended, and then when this one did.
+  private volatile Map<ActorId, RangeSet> unconfirmed = Map.of();
+
   private ActorRuntime(NodeSettings settings, boolean acceptsSnapshots, ShutdownStack resources)
       throws IOException, TlsException, NodeException, InterruptedException {
     this.settings = settings;
@@ -200,7 +204,8 @@ final class ActorRuntime implements NodeContext, ReplicaVerifier.Host {
         resources.add(
             "driver",
             new Driver(
-                new Driver.Network(transport, sessions, bootstrap),
+                new Driver.Network(
+                    transport, sessions, bootstrap, new RepairRunner(verifier, inbox)::start),
                 new Driver.Storage(
                     store,
                     storage.publisher(),
@@ -394,12 +399,22 @@ final class ActorRuntime implements NodeContext, ReplicaVerifier.Host {
     close();
   }
 
+  /// Takes over the writes that the closed `previous` actor has not passed to a peer.
+  void inheritWritesOf(ActorRuntime previous) {
+    unconfirmed = previous.unconfirmed;
+  }
+
   private void handOver(NodeHooks hooks) throws InterruptedException {
+    var handover = new Handover(this, unconfirmed);
     Deadline deadline = handoverDeadline;
-    String unconfirmed =
-        deadline == null ? null : new Handover(this, storage.initialHead()).run(deadline);
-    if (unconfirmed != null) {
-      hooks.onUnconfirmedWrites(unconfirmed);
+    try {
+      if (deadline != null) {
+        Optional.ofNullable(handover.run(deadline)).ifPresent(hooks::onUnconfirmedWrites);
+      } else if (termination.failureMessage() == null) {
+        unconfirmed = inspect(handover::unconfirmed);
+      }
+    } catch (NodeStoppingException _) {
+      // The event loop has failed, and the node reports that.
     }
   }
 

@@ -35,6 +35,7 @@ final class Driver implements Consumer<Effect>, AutoCloseable {
   private final Store store;
   private final LocalChangePublisher publisher;
   private final Bootstrap bootstrap;
+  private final Consumer<ActorId> startRepair;
   private final Inbox inbox;
   private final ChangeApplier applier;
   private final Positions positions;
@@ -48,7 +49,11 @@ final class Driver implements Consumer<Effect>, AutoCloseable {
   private @Nullable FrameCompressor compressor;
 
   /// The targets of effects that involve peers.
-  record Network(QuicTransport transport, SyncSessions sessions, Bootstrap bootstrap) {}
+  record Network(
+      QuicTransport transport,
+      SyncSessions sessions,
+      Bootstrap bootstrap,
+      Consumer<ActorId> startRepair) {}
 
   /// The targets of effects that involve the database.
   record Storage(Store store, LocalChangePublisher publisher, StalenessHandler staleness) {}
@@ -59,6 +64,7 @@ final class Driver implements Consumer<Effect>, AutoCloseable {
     this.transport = network.transport();
     this.sessions = network.sessions();
     this.bootstrap = network.bootstrap();
+    this.startRepair = network.startRepair();
     this.store = storage.store();
     this.publisher = storage.publisher();
     this.staleness = storage.staleness();
@@ -100,6 +106,7 @@ final class Driver implements Consumer<Effect>, AutoCloseable {
       case Effect.SaveGcState(var gcState) -> gcStateSaver.save(gcState);
       case Effect.AllowTombstoneGc(var now, var retention) ->
           store.allowTombstoneGc(now, retention);
+      case Effect.RepairRows(var peer) -> startRepair.accept(peer);
       case Effect.CompareKeys task -> staleness.compare(task);
       case Effect.EmitEvent(var event) -> {
         eventLog.accept(event);

@@ -1,16 +1,17 @@
 package dev.verdigris.node.runtime;
 
-import dev.verdigris.model.DbVersion;
+import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Epoch;
 import dev.verdigris.model.Position;
 import dev.verdigris.model.RangeSet;
-import dev.verdigris.node.lifecycle.NodeStoppingException;
+import dev.verdigris.protocol.Peer;
 import dev.verdigris.statemachine.NodeStateMachine;
 import dev.verdigris.store.Deadline;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Lets a stopping node wait until one peer has its writes, because its host may never return. It does not
@@ -22,15 +23,16 @@ final class Handover {
   /// Until this long after its start, a node that has written may still find its first peer.
   private static final Duration JOIN_TIME = Duration.ofSeconds(2);
 
+  private static final Duration SYNC_PAUSE = Duration.ofMillis(200);
   private static final System.Logger LOG = System.getLogger(Handover.class.getName());
 
   private final NodeContext node;
-  private final long initialHead;
+  private final Map<ActorId, RangeSet> ofEarlierActors;
 
-  /// @param initialHead the last local version when the actor started
-  Handover(NodeContext node, long initialHead) {
+  /// @param ofEarlierActors what the previous actor of this process has left [#unconfirmed]
+  Handover(NodeContext node, Map<ActorId, RangeSet> ofEarlierActors) {
     this.node = node;
-    this.initialHead = initialHead;
+    this.ofEarlierActors = ofEarlierActors;
   }
 
   /// Blocks until a peer has confirmed all local versions, none is up, or the deadline has passed. Clients
@@ -38,82 +40,97 @@ final class Handover {
   ///
   /// @return a message that describes the writes that only this node may have, or null if there are none
   @Nullable String run(Deadline deadline) throws InterruptedException {
+    awaitPeer(deadline.orWhen(() -> !isWorthWaiting()));
+    boolean isStandalone =
+        node.inspect(machine -> machine.peers().isEmpty() && !machine.isIsolated());
+    return isStandalone ? null : report(node.inspect(this::unconfirmed));
+  }
+
+  /// Returns the versions that only this node may have. The database does not record which actors it had in
+  /// earlier runs, so those of any departed actor count, but only while a peer is up to confirm them.
+  Map<ActorId, RangeSet> unconfirmed(NodeStateMachine machine) {
+    Map<ActorId, RangeSet> versions = machine.confirmedVersions().unconfirmed(ofEarlierActors);
+    List<ActorId> peers = peers(machine);
+    versions
+        .keySet()
+        .removeIf(
+            actor ->
+                !actor.equals(node.actor())
+                    && !ofEarlierActors.containsKey(actor)
+                    && (peers.isEmpty() || peers.contains(actor)));
+    return versions;
+  }
+
+  /// This node's previous actor can still be listed at its address.
+  private static List<ActorId> peers(NodeStateMachine machine) {
+    return machine.peers().stream()
+        .filter(peer -> !peer.address().equals(machine.self().address()))
+        .map(Peer::actor)
+        .toList();
+  }
+
+  private void awaitPeer(Deadline deadline) throws InterruptedException {
     try {
-      DbVersion head = node.inspect(machine -> machine.versionsOf(node.actor()).head());
-      List<Position> unconfirmed = node.inspect(machine -> unconfirmedPositions(machine, head));
-      if (unconfirmed.isEmpty() || awaitPeer(unconfirmed, head, deadline)) {
-        return null;
+      if (!deadline.hasPassed()) {
+        node.positions()
+            .awaitReplicated(node.inspect(this::unconfirmedPositions), false, 1, deadline);
       }
-      boolean isStandalone =
-          node.inspect(machine -> machine.peers().isEmpty() && !machine.isIsolated());
-      return isStandalone ? null : report(node.inspect(machine -> unconfirmed(machine, head)));
-    } catch (NodeStoppingException _) {
-      return null; // The event loop has failed, and the node reports that.
+      // Reissued and restored versions have no epoch, so only a peer's state confirms them.
+      while (!deadline.hasPassed()
+          && node.positions().awaitSync(deadline)
+          && !deadline.hasPassed()) {
+        Thread.sleep(SYNC_PAUSE);
+      }
+    } catch (WaitFailedException _) {
+      // The caller reports what is still unconfirmed.
     }
   }
 
-  private List<Position> unconfirmedPositions(NodeStateMachine machine, DbVersion head) {
-    RangeSet unconfirmed = unconfirmed(machine, head);
+  private List<Position> unconfirmedPositions(NodeStateMachine machine) {
     var positions = new ArrayList<Position>();
-    for (Epoch epoch : machine.forks().epochs(node.actor())) {
-      long last = Math.min(epoch.last(), head.value());
-      if (epoch.first() <= last && unconfirmed.intersects(epoch.first(), last)) {
-        positions.add(new Position(node.actor(), epoch.id(), last));
-      }
-    }
+    unconfirmed(machine)
+        .forEach(
+            (actor, versions) -> {
+              for (Epoch epoch : machine.forks().epochs(actor)) {
+                RangeSet ofEpoch = versions.intersect(RangeSet.of(epoch.first(), epoch.last()));
+                if (!ofEpoch.isEmpty()) {
+                  positions.add(new Position(actor, epoch.id(), ofEpoch.ranges().getLast().last()));
+                }
+              }
+            });
     return positions;
   }
 
-  private boolean awaitPeer(List<Position> positions, DbVersion head, Deadline deadline) {
-    if (!mayReachPeer(head)) {
-      return false;
-    }
-    try {
-      node.positions()
-          .awaitReplicated(positions, false, 1, deadline.orWhen(() -> !mayReachPeer(head)));
-      return true;
-    } catch (WaitFailedException _) {
-      return false;
-    }
-  }
-
-  private boolean mayReachPeer(DbVersion head) {
+  private boolean isWorthWaiting() {
     boolean mayFindPeer =
-        head.value() > initialHead
-            && !node.catchUp().isReady()
-            && node.catchUp().elapsed().compareTo(JOIN_TIME) < 0;
+        !node.catchUp().isReady() && node.catchUp().elapsed().compareTo(JOIN_TIME) < 0;
     try {
       return node.inspect(
-          machine -> !machine.peers().isEmpty() || (mayFindPeer && machine.isIsolated()));
+          machine ->
+              !unconfirmed(machine).isEmpty()
+                  && (!peers(machine).isEmpty() || (mayFindPeer && machine.isIsolated())));
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       return false;
     }
   }
 
-  /// A node that has met no peer cannot judge the writes of earlier runs, which have reported their own.
-  /// Its members are then those of the last run, and it would wait for them even if all have stopped.
-  private RangeSet unconfirmed(NodeStateMachine machine, DbVersion head) {
-    RangeSet unconfirmed = machine.confirmedVersions().unconfirmed(head);
-    return machine.confirmedVersions().hasPeerState()
-        ? unconfirmed
-        : unconfirmed.minus(0, initialHead);
-  }
-
-  private @Nullable String report(RangeSet versions) {
+  private @Nullable String report(Map<ActorId, RangeSet> versions) {
     if (versions.isEmpty()) {
       return null;
     }
-    LOG.log(
-        Level.WARNING,
-        "stopping with writes that no peer has confirmed; keep the database until this node has"
-            + " rejoined transactions={0} actor={1} versions={2} database={3}",
-        Long.toString(versions.count()),
-        node.actor(),
-        versions,
-        node.settings().storage().database());
+    versions.forEach(
+        (actor, numbers) ->
+            LOG.log(
+                Level.WARNING,
+                "stopping with writes that no peer has confirmed; keep the database until this node"
+                    + " has rejoined transactions={0} actor={1} versions={2} database={3}",
+                Long.toString(numbers.count()),
+                actor,
+                numbers,
+                node.settings().storage().database()));
     return "no other node has confirmed "
-        + versions.count()
+        + versions.values().stream().mapToLong(RangeSet::count).sum()
         + " of its transactions, which may exist only in "
         + node.settings().storage().database().toAbsolutePath()
         + "; start the node again while a peer is up, before you delete that file";

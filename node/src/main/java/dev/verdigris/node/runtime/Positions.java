@@ -2,6 +2,7 @@ package dev.verdigris.node.runtime;
 
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
+import dev.verdigris.model.Dependencies;
 import dev.verdigris.model.Epoch;
 import dev.verdigris.model.Position;
 import dev.verdigris.model.RangeSet;
@@ -129,12 +130,14 @@ public final class Positions implements AutoCloseable {
             "this node has not received the write of a position token; retry, or use the node that"
                 + " returned the token");
       }
-      while (store.hasParkedVersion(unknown)) {
+      // Any parked version may have overwritten cells that sync has omitted from a remote write.
+      boolean isRemote = unknown.stream().anyMatch(each -> !each.actor().equals(store.actor()));
+      while (isRemote && store.hasParkedVersions()) {
         if (shouldStop(deadline)) {
           throw failure(
               deadline,
               "this node has received the write of a position token, but its schema cannot hold"
-                  + " that write yet; see `verdigris doctor`");
+                  + " that write yet, or one that may have replaced it; see `verdigris doctor`");
         }
         LockSupport.parkNanos(deadline.remainingNanos(POLL_INTERVAL.toNanos()));
       }
@@ -184,7 +187,8 @@ public final class Positions implements AutoCloseable {
 
   /// Returns a goal for each range of versions that this node has stored. Peers can get all of
   /// those from this node, whereas a version in one of its gaps may be lost for good.
-  /// Actors whose changes have all been overwritten are skipped.
+  /// Actors whose changes have all been overwritten are skipped, and so are stranded versions, which
+  /// peers may never acknowledge.
   private List<WaitGoal> storedVersions(int replicas) {
     List<ActorId> writers = store.actorsWithChanges();
     SortedMap<ActorId, ActorVersions> versions = store.storedVersionVector();
@@ -194,9 +198,14 @@ public final class Positions implements AutoCloseable {
     if (state.current() instanceof EpochState.Current(long id, long first)) {
       epochs.add(new Epoch(store.actor(), id, first, Epoch.VALUE_MAX));
     }
+    Dependencies stranded = store.loadProvisionalVersions().stranded();
     var goals = new ArrayList<WaitGoal>();
     for (Epoch epoch : epochs) {
-      RangeSet all = versions.getOrDefault(epoch.actor(), ActorVersions.EMPTY).completeVersions();
+      RangeSet all =
+          versions
+              .getOrDefault(epoch.actor(), ActorVersions.EMPTY)
+              .completeVersions()
+              .minus(stranded.get(epoch.actor()));
       for (var range : all.intersect(RangeSet.of(epoch.first(), epoch.last())).ranges()) {
         var last = new Position(epoch.actor(), epoch.id(), range.last());
         Position needed = range.first() == epoch.first() ? last : last.from(range.first());

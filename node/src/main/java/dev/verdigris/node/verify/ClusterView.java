@@ -1,5 +1,6 @@
 package dev.verdigris.node.verify;
 
+import dev.verdigris.model.ActorId;
 import dev.verdigris.model.NodeAddress;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.protocol.Identity;
@@ -57,6 +58,12 @@ final class ClusterView {
     Timestamp latest = latestAt.get(member.address());
     return member.address().equals(self.address())
         || (latest != null && latest.isAfter(member.generation()));
+  }
+
+  /// Returns the local replica and one peer, or no peer if that is down.
+  NetworkReplicas connect(LocalReplica local, ActorId peer) {
+    List<Identity> peers = active().stream().filter(each -> each.actor().equals(peer)).toList();
+    return new NetworkReplicas(self.actor(), local::perform, peers, newSession);
   }
 
   /// Returns the replicas for one run, with the peers in random order.

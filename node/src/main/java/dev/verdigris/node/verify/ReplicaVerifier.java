@@ -24,6 +24,7 @@ import dev.verdigris.store.StoreException;
 import dev.verdigris.store.database.Store;
 import dev.verdigris.time.HybridClock;
 import dev.verdigris.verify.PeerStatus;
+import dev.verdigris.verify.RepairPass;
 import dev.verdigris.verify.TableRef;
 import dev.verdigris.verify.Verification;
 import dev.verdigris.verify.VerifyOptions;
@@ -132,6 +133,16 @@ public final class ReplicaVerifier implements ContentGuard, AutoCloseable {
         throw new IllegalStateException("the peer is no longer a live member");
       }
       return comparison.run(request -> replicas.ask(peer, request));
+    }
+  }
+
+  /// Runs a [RepairPass] at full speed, on the calling thread, and returns whether it has succeeded.
+  public boolean repairFrom(ActorId peer) throws InterruptedException {
+    var options =
+        VerifyOptions.of(
+            settings.repair() ? VerifyOptions.Repair.LOCAL : VerifyOptions.Repair.NONE);
+    try (NetworkReplicas replicas = cluster().connect(local, peer)) {
+      return RepairPass.run(replicas, options, new FindingRecorder(local));
     }
   }
 

@@ -91,7 +91,8 @@ class DriverTest {
             new Driver.Network(
                 transport,
                 TestSyncSessions.withoutSnapshots(transport, store, inbox),
-                new Bootstrap(List.of(), anyPort)),
+                new Bootstrap(List.of(), anyPort),
+                _ -> {}),
             new Driver.Storage(
                 store,
                 publisher,

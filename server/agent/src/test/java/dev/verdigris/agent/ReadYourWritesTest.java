@@ -6,7 +6,13 @@ import static org.awaitility.Awaitility.await;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
+import dev.verdigris.model.Dependencies;
 import dev.verdigris.model.Epoch;
+import dev.verdigris.model.Position;
+import dev.verdigris.model.ProvisionalState;
+import dev.verdigris.model.RangeSet;
+import dev.verdigris.model.VersionRange;
+import dev.verdigris.protocol.Effect;
 import dev.verdigris.store.ReplicaConfig;
 import dev.verdigris.store.database.Replica;
 import dev.verdigris.time.HybridClock;
@@ -22,6 +28,7 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
@@ -141,6 +148,63 @@ class ReadYourWritesTest {
       assertThat(post(cluster.agent(0), "transactions?replicas=1&" + PATIENT, body).statusCode())
           .isEqualTo(200);
       assertThat(select(cluster.agent(1), 2, "", PATIENT).body()).contains(row(2));
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void tokenFailsWhileAnotherWritersVersionIsParked() throws Exception {
+    try (var cluster = new TestCluster(2, directory, SCHEMA)) {
+      String token = token(insert(cluster.agent(1), 1, "replicas=1&" + PATIENT));
+      cluster.stop(0);
+      var clock = new HybridClock(() -> System.currentTimeMillis() * 1_000_000);
+      try (var other =
+              Replica.open(ReplicaConfig.file(directory.resolve("x"), new ActorId(7, 7)), clock);
+          var own =
+              Replica.open(ReplicaConfig.file(directory.resolve("0/db.sqlite"), null), clock)) {
+        other.applySchema(List.of("CREATE TABLE t (code TEXT NOT NULL PRIMARY KEY, id INTEGER)"));
+        other.transact(session -> session.execute("INSERT INTO t VALUES ('a', 1)"));
+        var changes = new ArrayList<Changeset>();
+        other.readVersion(new DbVersion(1), changes::add);
+        assertThat(own.apply(changes).hasParked()).isTrue();
+      }
+      cluster.start(0);
+
+      await()
+          .atMost(TIMEOUT)
+          .untilAsserted(
+              () ->
+                  assertThat(select(cluster.agent(0), 1, token, HASTY).body())
+                      .contains("may have replaced it"));
+      assertThat(select(cluster.agent(1), 1, token, PATIENT).body()).contains(row(1));
+    }
+  }
+
+  /// Node 0 has an insert only as overwritten, by a version that no node has.
+  @Test
+  @Tag("long")
+  void tokenOfAStrandedVersionWaitsForTheRepairOfItsRow() throws Exception {
+    try (var cluster = new TestCluster(2, directory, SCHEMA)) {
+      cluster.stop(0);
+      String token = token(insert(cluster.agent(1), 1, ""));
+      Position written = Position.parseAll(token).getFirst();
+      var version = VersionRange.of(written.version(), written.version());
+      var stranded =
+          Dependencies.of(
+              Map.of(written.actor(), RangeSet.of(version), new ActorId(7, 7), RangeSet.of(1, 1)));
+      var clock = new HybridClock(() -> System.currentTimeMillis() * 1_000_000);
+      try (var own =
+          Replica.open(ReplicaConfig.file(directory.resolve("0/db.sqlite"), null), clock)) {
+        own.apply(
+            new Effect.Apply(
+                List.of(new Changeset.Cleared(written.actor(), version)),
+                List.of(),
+                RangeSet.EMPTY,
+                new ProvisionalState(Dependencies.NONE, stranded)));
+      }
+      cluster.start(0);
+
+      assertThat(select(cluster.agent(0), 1, token, PATIENT).body()).contains(row(1));
     }
   }
 

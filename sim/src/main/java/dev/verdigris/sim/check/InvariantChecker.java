@@ -126,6 +126,7 @@ public final class InvariantChecker {
           Effect.SaveGcState _,
           Effect.AllowTombstoneGc _,
           Effect.CompareKeys _,
+          Effect.RepairRows _,
           Effect.Reissue _,
           Effect.WaitEnded _ -> {}
       case Effect.EmitEvent(var event) -> {

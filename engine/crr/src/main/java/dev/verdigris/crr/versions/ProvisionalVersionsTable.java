@@ -1,7 +1,7 @@
 package dev.verdigris.crr.versions;
 
 import dev.verdigris.crr.tables.EngineSql;
-import dev.verdigris.model.Dependencies;
+import dev.verdigris.model.ProvisionalState;
 import dev.verdigris.wire.DependenciesCodec;
 
 /// Persists the provisional versions as one entry of `__vg_state`, within the caller's transaction.
@@ -11,14 +11,14 @@ public final class ProvisionalVersionsTable {
 
   private ProvisionalVersionsTable() {}
 
-  public static Dependencies load(EngineSql sql) {
+  public static ProvisionalState load(EngineSql sql) {
     byte[] stored =
         sql.query("SELECT value FROM __vg_state WHERE key = ?1", KEY)
             .first(row -> row.requireBlob(0));
-    return stored == null ? Dependencies.NONE : DependenciesCodec.decode(stored);
+    return stored == null ? ProvisionalState.NONE : DependenciesCodec.decode(stored);
   }
 
-  public static void save(EngineSql sql, Dependencies provisional) {
+  public static void save(EngineSql sql, ProvisionalState provisional) {
     if (provisional.isEmpty()) {
       sql.get("DELETE FROM __vg_state WHERE key = ?1").bindText(1, KEY).run();
     } else {

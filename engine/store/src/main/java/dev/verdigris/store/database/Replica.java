@@ -14,9 +14,9 @@ import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
-import dev.verdigris.model.Dependencies;
 import dev.verdigris.model.Epoch;
 import dev.verdigris.model.PackedKey;
+import dev.verdigris.model.ProvisionalState;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.model.VersionRange;
@@ -195,7 +195,7 @@ public final class Replica implements AutoCloseable {
   }
 
   /// Returns the provisional versions that were last [stored][Effect.Apply#provisional].
-  public Dependencies loadProvisionalVersions() {
+  public ProvisionalState loadProvisionalVersions() {
     return ProvisionalVersionsTable.load(sql());
   }
 

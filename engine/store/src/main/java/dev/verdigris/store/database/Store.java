@@ -16,8 +16,7 @@ import dev.verdigris.deletion.LocalRows;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.DbVersion;
-import dev.verdigris.model.Dependencies;
-import dev.verdigris.model.Position;
+import dev.verdigris.model.ProvisionalState;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.EpochState;
 import dev.verdigris.protocol.Need;
@@ -308,7 +307,7 @@ public final class Store
   }
 
   @Override
-  public Dependencies loadProvisionalVersions() {
+  public ProvisionalState loadProvisionalVersions() {
     return reads.readInternal(reader -> ProvisionalVersionsTable.load(reader.sql()));
   }
 
@@ -460,12 +459,9 @@ public final class Store
     groupCommit.rejectAll(reason);
   }
 
-  /// Returns whether a version at or before one of the positions is parked, and so is not visible.
-  public boolean hasParkedVersion(List<Position> positions) {
-    return reads.readInternal(
-        reader ->
-            positions.stream()
-                .anyMatch(position -> ParkedVersions.existUpTo(reader.sql(), position)));
+  /// Returns whether any version is parked, and so is stored without being visible.
+  public boolean hasParkedVersions() {
+    return reads.readInternal(reader -> reader.sql().query("SELECT 1 FROM __vg_parked").exist());
   }
 
   /// Returns the replicated records that SQL clients cannot access.

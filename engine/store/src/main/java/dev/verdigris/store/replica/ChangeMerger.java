@@ -9,7 +9,7 @@ import dev.verdigris.crr.versions.ProvisionalVersionsTable;
 import dev.verdigris.model.Change;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
-import dev.verdigris.model.Dependencies;
+import dev.verdigris.model.ProvisionalState;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.store.RemoteResult;
 import dev.verdigris.versionvector.PendingVersionVector;
@@ -92,7 +92,7 @@ public final class ChangeMerger {
           schema.recordDroppedWrites(merged.touched());
           engine.save(pending);
           engine.saveEpochs(effect.epochs());
-          Dependencies provisional = effect.provisional();
+          ProvisionalState provisional = effect.provisional();
           if (provisional != null) {
             ProvisionalVersionsTable.save(engine.sql(), provisional);
           }

@@ -1,0 +1,26 @@
+package dev.verdigris.model;
+
+/// The provisional versions of a node, each set with the missing versions on which it depends. See
+/// `docs/design/sync.md#provisional-versions`.
+///
+/// @param awaited the node expects sync to deliver these dependencies
+/// @param stranded no reachable peer has offered some of these dependencies
+public record ProvisionalState(Dependencies awaited, Dependencies stranded) {
+  public static final ProvisionalState NONE =
+      new ProvisionalState(Dependencies.NONE, Dependencies.NONE);
+
+  public boolean isEmpty() {
+    return awaited.isEmpty() && stranded.isEmpty();
+  }
+
+  public ProvisionalState plus(ProvisionalState other) {
+    return new ProvisionalState(awaited.plus(other.awaited), stranded.plus(other.stranded));
+  }
+
+  /// Returns those of an actor's `versions` that are not provisional.
+  public RangeSet settledAmong(ActorId actor, RangeSet versions) {
+    return awaited.holders().isEmpty() && stranded.holders().isEmpty()
+        ? versions.minus(awaited.get(actor)).minus(stranded.get(actor))
+        : RangeSet.EMPTY;
+  }
+}
