@@ -54,13 +54,9 @@ class LostOverwriteSimulationTest {
 
       cluster.run(Duration.ofMinutes(5));
       assertThat(
-              cluster
-                  .world()
-                  .hosts
-                  .get(SECOND_READER)
-                  .store
-                  .versionVector()
-                  .get(token.actor())
+              requireNonNull(cluster.world().hosts.get(SECOND_READER).process())
+                  .node()
+                  .versionsOf(token.actor())
                   .head()
                   .value())
           .isEqualTo(token.version());

@@ -48,6 +48,32 @@ final class SmallLimits {
         DEFAULT.catchUpTimeout());
   }
 
+  /// Returns the production limits, except that the shortest fault strands the provisional versions.
+  static ProtocolConfig strandingAtOnce() {
+    SyncConfig usual = SyncConfig.DEFAULT;
+    var sync =
+        new SyncConfig(
+            usual.clientSessionsMax(),
+            usual.serverSessionsMax(),
+            usual.roundMin(),
+            usual.roundMax(),
+            usual.gapGrace(),
+            usual.silenceTimeout(),
+            usual.idleTimeout(),
+            usual.serveTimeout(),
+            /* unavailableAfter= */ Duration.ZERO,
+            usual.requestsOutstandingMax(),
+            usual.versionsPerRequest(),
+            usual.sizes());
+    return new ProtocolConfig(
+        DEFAULT.swim(),
+        DEFAULT.broadcast(),
+        DEFAULT.intake(),
+        sync,
+        DEFAULT.retention(),
+        DEFAULT.catchUpTimeout());
+  }
+
   static KeyComparison.Limits keyComparison(long seed) {
     RandomGenerator random = new SeededRandom(seed).stream("key limits");
     return applyTo(seed)
@@ -102,6 +128,7 @@ final class SmallLimits {
         usual.silenceTimeout(),
         usual.idleTimeout(),
         usual.serveTimeout(),
+        usual.unavailableAfter(),
         /* requestsOutstandingMax= */ random.nextInt(1, 3),
         /* versionsPerRequest= */ random.nextInt(1, 4),
         new SyncConfig.Sizes(

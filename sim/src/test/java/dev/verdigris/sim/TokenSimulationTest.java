@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.verdigris.sim.fault.Fault;
 import dev.verdigris.sim.fault.FaultInjector;
 import dev.verdigris.sim.schedule.SeededRandom;
+import dev.verdigris.statemachine.ProtocolConfig;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -43,11 +44,17 @@ class TokenSimulationTest {
   @MethodSource("seeds")
   void readsAndReplicasShowTheWriteOrWhatReplacedIt(long seed) throws SQLException {
     SimConfig swarm = SimConfig.swarm(3 + (int) (seed % 3), seed);
-    try (var cluster = new SimCluster(swarm, SmallLimits.protocols(seed), seed, BugInjection.NONE);
+    boolean strands = seed % 4 == 2;
+    var interruptions = new InterruptedSyncs(seed);
+    ProtocolConfig limits = strands ? SmallLimits.strandingAtOnce() : SmallLimits.protocols(seed);
+    try (var cluster = new SimCluster(swarm, limits, seed, interruptions);
         var first = new TokenClients(cluster.world(), 0);
         var second = new TokenClients(cluster.world(), 1)) {
       List<TokenClients> clients = List.of(first, second);
       scheduleFaults(cluster, swarm.faults());
+      if (strands) {
+        interruptions.begin(cluster, WORKLOAD);
+      }
       clients.forEach(TokenClients::start);
       cluster.run(WORKLOAD.plusSeconds(1));
       clients.forEach(TokenClients::stop);

@@ -116,7 +116,8 @@ public final class NodeStateMachine {
       RandomGenerator random) {
     this.persistedMembers = List.copyOf(persistedMembers);
     this.versionVector = new VersionVectorView(versionsByActor);
-    provisional = new ProvisionalVersions(self.actor(), this.versionVector);
+    provisional =
+        new ProvisionalVersions(self.actor(), this.versionVector, config.sync().unavailableAfter());
     localState = new CachedSyncState(this.versionVector);
     clocks = new PeerClocks(clock);
     swim = new Swim(config.swim(), self, clock, random);

@@ -18,6 +18,7 @@ import java.time.Duration;
 /// @param idleTimeout how long a client may go without sending a request
 /// @param serveTimeout how long one request may take. Beyond it, the client is not reading or the
 ///     server is not going to finish
+/// @param unavailableAfter a dependency that no peer has offered for this long may be lost with its writer
 /// @param requestsOutstandingMax the most pipelined requests per session, which keep the server
 ///     from waiting for the client
 /// @param versionsPerRequest the approximate number of versions per request. A lower value spreads
@@ -31,6 +32,7 @@ public record SyncConfig(
     Duration silenceTimeout,
     Duration idleTimeout,
     Duration serveTimeout,
+    Duration unavailableAfter,
     int requestsOutstandingMax,
     int versionsPerRequest,
     Sizes sizes) {
@@ -71,6 +73,7 @@ public record SyncConfig(
           Duration.ofSeconds(5),
           Duration.ofSeconds(30),
           Duration.ofMinutes(5),
+          Duration.ofMinutes(1),
           8,
           128,
           Sizes.DEFAULT);

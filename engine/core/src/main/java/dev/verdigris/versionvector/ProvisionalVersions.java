@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 public final class ProvisionalVersions {
   /// A version that no peer has offered for this long may be lost with its writer. The set is then
   /// [stranded][StrandedVersions], so that it does not hold back the versions of later syncs.
-  static final Duration UNAVAILABLE_AFTER = Duration.ofMinutes(1);
+  private final Duration unavailableAfter;
 
   private final ActorId self;
   private final VersionVectorView stored;
@@ -48,7 +48,8 @@ public final class ProvisionalVersions {
   /// The stranded versions at the last batch, even if that has failed.
   private Dependencies strandedAtBatch = Dependencies.NONE;
 
-  public ProvisionalVersions(ActorId self, VersionVectorView stored) {
+  public ProvisionalVersions(ActorId self, VersionVectorView stored, Duration unavailableAfter) {
+    this.unavailableAfter = unavailableAfter;
     this.self = self;
     this.stored = stored;
     stranded = new StrandedVersions(self, stored);
@@ -185,8 +186,8 @@ public final class ProvisionalVersions {
     onVersionsChanged();
   }
 
-  private static boolean isUnavailable(Moment since, Moment now) {
-    return now.since(since).compareTo(UNAVAILABLE_AFTER) >= 0;
+  private boolean isUnavailable(Moment since, Moment now) {
+    return now.since(since).compareTo(unavailableAfter) >= 0;
   }
 
   private void strandIfStalled(SortedMap<ActorId, ActorVersions> state, Moment now) {

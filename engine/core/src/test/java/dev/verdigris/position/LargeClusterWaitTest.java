@@ -22,6 +22,7 @@ import dev.verdigris.time.HybridClock;
 import dev.verdigris.time.Moment;
 import dev.verdigris.versionvector.ProvisionalVersions;
 import dev.verdigris.versionvector.VersionVectorView;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -146,7 +147,10 @@ class LargeClusterWaitTest {
       forks.onEpochs(List.of(new Epoch(WRITE.actor(), WRITE.epoch(), 1, 1)), Moment.START, _ -> {});
       waits =
           new PositionWaits(
-              this, versions, new ProvisionalVersions(self().actor(), versions), forks);
+              this,
+              versions,
+              new ProvisionalVersions(self().actor(), versions, Duration.ofMinutes(1)),
+              forks);
     }
 
     void store() {

@@ -28,6 +28,7 @@ import dev.verdigris.versionvector.ProvisionalVersions;
 import dev.verdigris.versionvector.VersionVectorView;
 import dev.verdigris.wire.Decoded;
 import dev.verdigris.wire.MessageCodec;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -53,7 +54,8 @@ class PositionWaitsTest {
           members::size,
           new HybridClock(() -> 1),
           new SplittableRandom(1));
-  private final ProvisionalVersions provisional = new ProvisionalVersions(SELF.actor(), versions);
+  private final ProvisionalVersions provisional =
+      new ProvisionalVersions(SELF.actor(), versions, Duration.ofMinutes(1));
   private final PositionWaits waits =
       new PositionWaits(new Cluster(), versions, provisional, forks);
   private final List<Effect> effects = new ArrayList<>();

@@ -128,6 +128,7 @@ class PastActorsTest {
             sync.silenceTimeout(),
             sync.idleTimeout(),
             sync.serveTimeout(),
+            SyncConfig.DEFAULT.unavailableAfter(),
             sync.requestsOutstandingMax(),
             sync.versionsPerRequest(),
             new SyncConfig.Sizes(0, 1, 1, 4)),

@@ -37,7 +37,8 @@ class CatchUpTrackerTest {
   private static final SyncState EMPTY = new SyncState(new TreeMap<>());
 
   private final VersionVectorView view = new VersionVectorView(new TreeMap<>());
-  private final ProvisionalVersions provisional = new ProvisionalVersions(new ActorId(0, 0), view);
+  private final ProvisionalVersions provisional =
+      new ProvisionalVersions(new ActorId(0, 0), view, Duration.ofMinutes(1));
   private final List<Effect> effects = new ArrayList<>();
   private CatchUpTracker tracker = tracker();
   private Moment now = Moment.START;

@@ -54,7 +54,8 @@ class SyncClientTest {
   private final VersionVectorView view = new VersionVectorView(new TreeMap<>());
   private final HybridClock clock = new HybridClock(() -> 1);
   private final LagTracker lag = new LagTracker(SELF, view, clock);
-  private final ProvisionalVersions provisional = new ProvisionalVersions(SELF, view);
+  private final ProvisionalVersions provisional =
+      new ProvisionalVersions(SELF, view, Duration.ofMinutes(1));
   private final SyncClient client =
       new SyncClient(
           SyncConfig.DEFAULT,

@@ -49,7 +49,8 @@ class SyncServerTest {
                       new ActorVersions(
                           new DbVersion(10), RangeSet.EMPTY, Collections.emptyNavigableMap())))));
   private final ProvisionalVersions provisional =
-      new ProvisionalVersions(new ActorId(0, 99), new VersionVectorView(new TreeMap<>()));
+      new ProvisionalVersions(
+          new ActorId(0, 99), new VersionVectorView(new TreeMap<>()), Duration.ofMinutes(1));
   private final SyncServer server =
       new SyncServer(
           SyncConfig.DEFAULT,

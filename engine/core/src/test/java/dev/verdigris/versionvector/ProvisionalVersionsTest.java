@@ -1,6 +1,5 @@
 package dev.verdigris.versionvector;
 
-import static dev.verdigris.versionvector.ProvisionalVersions.UNAVAILABLE_AFTER;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -26,12 +25,14 @@ import org.junit.jupiter.api.Test;
 
 /// Node `SELF` syncs from `B`, which has three versions of `A` and two of its own.
 class ProvisionalVersionsTest {
+  private static final Duration UNAVAILABLE_AFTER = Duration.ofMinutes(1);
   private static final ActorId SELF = new ActorId(0, 1);
   private static final ActorId A = new ActorId(0, 2);
   private static final ActorId B = new ActorId(0, 3);
 
   private final VersionVectorView stored = new VersionVectorView(new TreeMap<>());
-  private ProvisionalVersions provisional = new ProvisionalVersions(SELF, stored);
+  private ProvisionalVersions provisional =
+      new ProvisionalVersions(SELF, stored, UNAVAILABLE_AFTER);
   private Moment now = Moment.START;
 
   @Test
@@ -74,7 +75,7 @@ class ProvisionalVersionsTest {
     provisional.onBatchFailed();
     byte[] saved = DependenciesCodec.encode(requireNonNull(provisional.takeUnsaved()));
 
-    provisional = new ProvisionalVersions(SELF, stored);
+    provisional = new ProvisionalVersions(SELF, stored, UNAVAILABLE_AFTER);
     provisional.load(DependenciesCodec.decode(saved));
     assertThat(provisional.intersects(A, 1, 3)).isTrue();
 
@@ -100,7 +101,7 @@ class ProvisionalVersionsTest {
     strand();
     assertThat(provisional.needsBatch()).isTrue();
     byte[] saved = DependenciesCodec.encode(requireNonNull(provisional.takeUnsaved()));
-    provisional = new ProvisionalVersions(SELF, stored);
+    provisional = new ProvisionalVersions(SELF, stored, UNAVAILABLE_AFTER);
     provisional.load(DependenciesCodec.decode(saved));
     hearFrom(A, state(3, 1), Duration.ofDays(1));
 
