@@ -569,8 +569,8 @@
           <artifactId>maven-compiler-plugin</artifactId>
           <version>3.16.0</version>
           <configuration>
-            <!-- On the JDK that the toolchain found, not on the one that runs Maven. -->
-            <fork>true</fork>
+            <!-- javac runs in Maven's own JVM if that is recent enough. Otherwise it is forked on the
+                 JDK that the toolchain found, with the -J options below. -->
             <parameters>true</parameters>
             <showWarnings>true</showWarnings>
             <compilerArgs>
@@ -659,8 +659,8 @@
 
   <profiles>
     <profile>
-      <!-- Warnings are errors, except in a build that only runs Verdigris (`build/up-to-date`), because
-           another JDK may have more warnings. Error Prone and NullAway run separately, in `build/lint`. -->
+      <!-- Warnings are errors, except in the second attempt of `build/up-to-date`.
+           Error Prone and NullAway run separately, in `build/lint`. -->
       <id>checks</id>
       <activation>
         <property>
@@ -825,7 +825,6 @@
               <excludes>
                 <exclude>module-info.class</exclude>
               </excludes>
-              <forceCreation>true</forceCreation>
             </configuration>
           </plugin>
           <plugin>

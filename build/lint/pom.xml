@@ -236,6 +236,8 @@
             <compileSourceRoot>${project.basedir}/../..</compileSourceRoot>
           </compileSourceRoots>
           <debug>false</debug>
+          <!-- Error Prone needs the -J options. -->
+          <fork>true</fork>
           <compilerArgs combine.children="append">
             <arg>-XDcompilePolicy=simple</arg>
             <arg>--should-stop=ifError=FLOW</arg>

@@ -2,13 +2,34 @@ package dev.verdigris.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class DescribeJarTest {
+  @Test
+  void leavesJarUnchangedIfItsDescriptorIsCurrent(@TempDir Path machine) throws Exception {
+    Path jdk = Shell.jdk(machine.resolve("jdk-25"), "25.0.1", "exit 0");
+    Shell.executable(jdk.resolve("bin/jar"), "echo updated");
+    Path descriptor = Files.createFile(machine.resolve("module-info.class"));
+    Path jar = Files.writeString(machine.resolve("a.jar"), "module-info.class");
+    Path script = Shell.root().resolve("build/describe-jar");
+    var environment = Map.of("PATH", "/usr/bin:/bin");
+    String[] arguments = {jdk.toString(), jar.toString(), machine.toString(), "date"};
+
+    Files.setLastModifiedTime(descriptor, FileTime.fromMillis(2_000));
+    assertThat(Shell.run(script, environment, arguments)).isEqualTo(new Shell.Result(0, "", ""));
+
+    Files.setLastModifiedTime(jar, FileTime.fromMillis(1_000));
+    assertThat(Shell.run(script, environment, arguments))
+        .isEqualTo(new Shell.Result(0, "updated\n", ""));
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"jdk-25", "jdk-17"}) // the JDK that runs Maven
   void addsModuleDescriptorWithRecentEnoughJdk(String maven, @TempDir Path machine)
