@@ -10,6 +10,8 @@ import dev.verdigris.discovery.model.Node;
 import dev.verdigris.discovery.model.Service;
 import dev.verdigris.discovery.model.Status;
 import dev.verdigris.healthprotocol.OwnerStatus;
+import dev.verdigris.sim.DiscoveryInstance.Kind;
+import dev.verdigris.sim.DiscoveryInstance.State;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -57,6 +59,58 @@ class HistorySimulationTest {
       assertThat(replays.values()).anyMatch(each -> !each.changes.isEmpty());
       replays.values().forEach(HistoryReplay::checkStored);
     }
+  }
+
+  /// Random faults rarely hit an instance while it flaps, so this alternates the two.
+  @ParameterizedTest
+  @MethodSource("seeds")
+  @Tag("long")
+  void summariesOfFlappingHideNoOutage(long seed) {
+    var random = new SplittableRandom(seed);
+    try (var cluster = new DiscoveryCluster(3, seed)) {
+      var clients = new DiscoveryClients(cluster);
+      DiscoveryHost owner = cluster.hosts.getLast();
+      DiscoveryInstance web =
+          cluster.add(
+              new DiscoveryInstance(
+                  owner, "web", "web", Kind.HTTP, owner.address, 80, Duration.ofSeconds(1)));
+      cluster.hosts.forEach(cluster::start);
+      clients.register(web, null, () -> {});
+      var _ = DiscoveryRun.settle(cluster, clients);
+      List<HistoryReplay> replays =
+          cluster.hosts.stream()
+              .map(each -> new HistoryReplay(Objects.requireNonNull(each.agent)))
+              .toList();
+
+      for (int round = 0; round < 6; round++) {
+        for (int flaps = 0; flaps < 8; flaps++) {
+          failFor(Duration.ofSeconds(2), State.FAILING, web, cluster);
+        }
+        Duration outage = Duration.ofSeconds(random.nextInt(2, 40));
+        switch (round % 3) {
+          case 0 -> failFor(outage, State.FAILING, web, cluster);
+          case 1 -> failFor(outage, State.DEAD, web, cluster);
+          default -> {
+            Runnable heal = cluster.cut(List.of(owner), cluster.hosts.subList(0, 2), true, true);
+            cluster.world.run(outage);
+            heal.run();
+          }
+        }
+      }
+
+      for (HistoryReplay each : replays) {
+        each.check();
+        assertThat(each.checkStored()).as("summaries").isPositive();
+      }
+    }
+  }
+
+  private static void failFor(
+      Duration duration, State state, DiscoveryInstance instance, DiscoveryCluster cluster) {
+    cluster.setState(instance, state);
+    cluster.world.run(duration);
+    cluster.setState(instance, State.HEALTHY);
+    cluster.world.run(Duration.ofSeconds(2));
   }
 
   /// The faults involve neither other regions nor services that fail open, so this edits a catalog.

@@ -10,6 +10,7 @@ import static dev.verdigris.admin.JsonFields.text;
 /// @param event equal for the changes that have a similar cause and time
 /// @param count the number of changes, which is above 1 if the instance has flapped
 /// @param after the instance's state after the last change
+/// @param between what has interrupted that state, if the instance has flapped
 public record HistoryRow(
     long timeMillis,
     long sinceMillis,
@@ -21,7 +22,8 @@ public record HistoryRow(
     String node,
     String after,
     String reason,
-    String detail) {
+    String detail,
+    String between) {
   public static HistoryRow fromJson(Object json) {
     return new HistoryRow(
         number(json, "time"),
@@ -34,6 +36,7 @@ public record HistoryRow(
         text(json, "node"),
         text(json, "after"),
         text(json, "reason"),
-        text(json, "detail"));
+        text(json, "detail"),
+        text(json, "between"));
   }
 }

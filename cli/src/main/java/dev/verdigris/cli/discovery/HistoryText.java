@@ -66,7 +66,8 @@ public final class HistoryText {
       String since = time(entry.sinceMillis());
       line.append("%s changes since %s, and then %s: ".formatted(entry.count(), since, after));
     }
-    return line + entry.reason() + (entry.detail().isEmpty() ? "" : ": " + entry.detail());
+    line.append(entry.reason()).append(entry.detail().isEmpty() ? "" : ": " + entry.detail());
+    return line + (entry.between().isEmpty() ? "" : "; briefly each time: " + entry.between());
   }
 
   /// Returns the distinct names, or their number if there are many.

@@ -1,7 +1,9 @@
 package dev.verdigris.discovery.history;
 
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /// An entry of the history. Times are Unix times by this node's clock.
 public sealed interface HistoryEntry {
@@ -12,7 +14,8 @@ public sealed interface HistoryEntry {
   /// @param event equal for the changes that have a similar cause and time
   /// @param sinceMillis the time of the first change
   /// @param last the last change, with the state before the first
-  record Changes(long event, long sinceMillis, long count, InstanceChange last)
+  /// @param between the causes of each interruption in a summary; empty if release 0.6.0 wrote it
+  record Changes(long event, long sinceMillis, long count, InstanceChange last, List<Cause> between)
       implements HistoryEntry {
     @Override
     public Map<String, Object> toJson() {
@@ -28,6 +31,8 @@ public sealed interface HistoryEntry {
       json.put("after", last.after().label());
       json.put("evidence", last.evidence());
       json.put("count", count);
+      json.put(
+          "between", between.stream().map(Cause::describe).collect(Collectors.joining("; then ")));
       json.put("event", event);
       return json;
     }

@@ -1,5 +1,7 @@
 package dev.verdigris.discovery.history;
 
+import static dev.verdigris.discovery.history.Flapping.isWithin;
+
 import dev.verdigris.discovery.history.HistoryEntry.Changes;
 import dev.verdigris.discovery.history.HistoryEntry.Gap;
 import dev.verdigris.discovery.history.InstanceChange.State;
@@ -10,21 +12,16 @@ import dev.verdigris.sqlite.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.SequencedMap;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /// Stores the history in a SQLite database of its own. It summarizes the changes of an instance that
 /// flaps, and assigns similar changes to one event. Confined to one platform thread.
 public final class HistoryFile implements AutoCloseable {
-  /// An instance flaps once it has this many entries within [#FLAP_WINDOW].
-  private static final int FLAP_ENTRIES = 10;
-
-  private static final Duration FLAP_WINDOW = Duration.ofHours(1);
-
-  /// A state that lasts this long is never hidden in a summary.
-  private static final Duration STABLE_AFTER = Duration.ofMinutes(5);
 
   /// Similar changes belong to an event for this long after its first change.
   private static final Duration EVENT_WINDOW = Duration.ofSeconds(10);
@@ -33,6 +30,9 @@ public final class HistoryFile implements AutoCloseable {
   private static final int ENTRIES_PER_TRIM = 256;
 
   /// A gap has the empty service. The only row of `period` has the times that the entries cover.
+  ///
+  /// Release 0.6.0 inserts by position, so `entries` cannot get another column. In a summary, `detail`
+  /// therefore has two further lines for each [Cause] of its interruptions.
   private static final String SCHEMA =
       """
       CREATE TABLE IF NOT EXISTS entries (
@@ -44,17 +44,13 @@ public final class HistoryFile implements AutoCloseable {
       CREATE TABLE IF NOT EXISTS period (begins INTEGER NOT NULL, ends INTEGER NOT NULL, is_stopped INTEGER NOT NULL);
       """;
 
-  private record Cause(String change, String reason) {}
+  private record EventKey(String change, String reason) {}
 
   /// @param number that of its first entry
   private record OpenEvent(long number, long atMillis) {}
 
-  /// The last entry of an instance.
-  private record Latest(
-      long number, long sinceMillis, long count, State before, boolean isFlapping) {}
-
   private final Connection connection;
-  private final Map<Cause, OpenEvent> events = new HashMap<>();
+  private final Map<EventKey, OpenEvent> events = new HashMap<>();
   private long lastNumber;
 
   /// No summary or event extends across this entry.
@@ -123,58 +119,60 @@ public final class HistoryFile implements AutoCloseable {
   }
 
   public void add(InstanceChange change) {
-    Latest latest = latest(change);
+    SequencedMap<Long, Changes> recent = recentEntries(change.subject());
     long number = ++lastNumber;
-    try (Statement insert =
-        connection.cached(
-            "INSERT INTO entries VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)")) {
-      if (latest != null && latest.isFlapping) {
-        update("DELETE FROM entries WHERE number = ?", latest.number);
-        insert.bindLong(2, latest.sinceMillis).bindText(10, latest.before.name());
-        insert.bindLong(14, number).bindLong(15, latest.count + 1);
-      } else {
-        long event = eventOf(change, number, latest == null ? lastGapNumber : latest.number);
-        insert.bindLong(2, change.atMillis()).bindText(10, change.before().name());
-        insert.bindLong(14, event).bindLong(15, 1);
-      }
-      insert.bindLong(1, number).bindLong(3, change.atMillis()).bindText(4, change.reason());
-      bind(insert, 5, change.subject());
-      insert.bindText(9, change.address()).bindText(11, change.after().name());
-      insert.bindText(12, change.evidence()).bindText(13, change.detail()).run();
+    Flapping.Summary summary = Flapping.summarize(change, List.copyOf(recent.values()), number);
+    if (summary == null) {
+      long event =
+          eventOf(change, number, recent.isEmpty() ? lastGapNumber : recent.firstEntry().getKey());
+      insert(number, new Changes(event, change.atMillis(), 1, change, List.of()));
+    } else {
+      recent.keySet().stream()
+          .limit(summary.replaced())
+          .forEach(each -> update("DELETE FROM entries WHERE number = ?", each));
+      insert(number, summary.entry());
     }
   }
 
-  private @Nullable Latest latest(InstanceChange change) {
+  private void insert(long number, Changes entry) {
+    InstanceChange change = entry.last();
+    var lines = new ArrayList<>(List.of(change.detail()));
+    entry.between().forEach(each -> lines.addAll(List.of(each.reason(), each.detail())));
+    lines.replaceAll(each -> each.replace('\n', ' '));
+    try (Statement insert =
+        connection.cached(
+            "INSERT INTO entries VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)")) {
+      insert.bindLong(1, number).bindLong(2, entry.sinceMillis());
+      insert.bindLong(3, change.atMillis()).bindText(4, change.reason());
+      bind(insert, 5, change.subject());
+      insert.bindText(9, change.address());
+      insert.bindText(10, change.before().name()).bindText(11, change.after().name());
+      insert.bindText(12, change.evidence()).bindText(13, String.join("\n", lines));
+      insert.bindLong(14, entry.event()).bindLong(15, entry.count()).run();
+    }
+  }
+
+  /// Returns the last entries of an instance by their numbers, the newest first.
+  private SequencedMap<Long, Changes> recentEntries(Subject subject) {
+    var recent = new LinkedHashMap<Long, Changes>();
     try (Statement rows =
         connection.cached(
             """
-            SELECT time, number, since, count, old_state FROM entries
+            SELECT * FROM entries
             WHERE service = ? AND node = ? AND id = ? AND datacenter = ? AND number > ? ORDER BY number DESC
             """)) {
-      bind(rows, 1, change.subject());
-      if (!rows.bindLong(5, lastGapNumber).step()) {
-        return null;
+      bind(rows, 1, subject);
+      rows.bindLong(5, lastGapNumber);
+      while (recent.size() < Flapping.ENTRIES_MIN && rows.step()) {
+        recent.put(rows.columnLong(0), decodeChanges(rows));
       }
-      boolean isRecent = isWithin(STABLE_AFTER, rows.columnLong(0), change.atMillis());
-      long number = rows.columnLong(1);
-      long since = rows.columnLong(2);
-      long count = rows.columnLong(3);
-      State before = State.valueOf(rows.requireText(4));
-      int entries = 1;
-      while (isRecent
-          && entries < FLAP_ENTRIES
-          && rows.step()
-          && isWithin(FLAP_WINDOW, rows.columnLong(0), change.atMillis())) {
-        entries++;
-      }
-      return new Latest(
-          number, since, count, before, isRecent && (count > 1 || entries == FLAP_ENTRIES));
     }
+    return recent;
   }
 
   /// @param predecessor an entry that must remain in front of the event
   private long eventOf(InstanceChange change, long number, long predecessor) {
-    var cause = new Cause(change.label(), CHECK_NAME.matcher(change.reason()).replaceFirst(""));
+    var cause = new EventKey(change.label(), CHECK_NAME.matcher(change.reason()).replaceFirst(""));
     OpenEvent event = events.get(cause);
     if (event == null
         || event.number <= predecessor
@@ -238,9 +236,17 @@ public final class HistoryFile implements AutoCloseable {
   }
 
   private static HistoryEntry decode(Statement row) {
+    return row.requireText(4).isEmpty()
+        ? new Gap(row.columnLong(1), row.columnLong(2), row.requireText(3))
+        : decodeChanges(row);
+  }
+
+  private static Changes decodeChanges(Statement row) {
     String service = row.requireText(4);
-    if (service.isEmpty()) {
-      return new Gap(row.columnLong(1), row.columnLong(2), row.requireText(3));
+    String[] lines = row.requireText(12).split("\n", -1);
+    var between = new ArrayList<Cause>();
+    for (int i = 1; i + 1 < lines.length; i += 2) {
+      between.add(new Cause(lines[i], lines[i + 1]));
     }
     var change =
         new InstanceChange(
@@ -251,18 +257,13 @@ public final class HistoryFile implements AutoCloseable {
             State.valueOf(row.requireText(10)),
             row.requireText(11),
             row.requireText(3),
-            row.requireText(12));
-    return new Changes(row.columnLong(13), row.columnLong(1), row.columnLong(14), change);
+            lines[0]);
+    return new Changes(row.columnLong(13), row.columnLong(1), row.columnLong(14), change, between);
   }
 
   private static void bind(Statement statement, int first, Subject subject) {
     statement.bindText(first, subject.service()).bindText(first + 1, subject.node());
     statement.bindText(first + 2, subject.id()).bindText(first + 3, subject.datacenter());
-  }
-
-  /// Returns false if the clock has been set back.
-  private static boolean isWithin(Duration window, long earlierMillis, long laterMillis) {
-    return laterMillis >= earlierMillis && laterMillis - earlierMillis < window.toMillis();
   }
 
   /// Returns 0 for no row or NULL.

@@ -291,7 +291,7 @@ public final class HistoryRecorder implements AutoCloseable {
     if (ranked.isFailover()) {
       return Explanation.failoverReason(ranked.instance());
     } else if (ranked.rank() == Rank.CURRENT && failing != null) {
-      return "check " + failing.id() + " is warning";
+      return "check " + failing.id() + InstanceChange.IS_WARNING;
     }
     return health.reason(ranked.instance(), ranked.rank());
   }

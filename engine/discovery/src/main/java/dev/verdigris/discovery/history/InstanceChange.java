@@ -19,6 +19,9 @@ public record InstanceChange(
     String reason,
     String detail) {
 
+  /// Ends the reason of an instance that is returned with a warning.
+  static final String IS_WARNING = " is warning";
+
   /// Identifies an instance.
   public record Subject(String service, String node, String id, String datacenter) {
     public static Subject of(Instance instance) {
@@ -42,6 +45,14 @@ public record InstanceChange(
     public String label() {
       return name().toLowerCase(Locale.ROOT);
     }
+  }
+
+  InstanceChange withBefore(State state) {
+    return new InstanceChange(atMillis, subject, address, state, after, evidence, reason, detail);
+  }
+
+  boolean isWarning() {
+    return reason.endsWith(IS_WARNING);
   }
 
   /// Returns a word for the change or, if the answer is the same, for the new state.

@@ -78,15 +78,33 @@ class HistoryWriterTest {
 
   @Test
   void flappingIsSummarizedUntilTheInstanceIsStable() throws IOException {
-    for (int i = 0; i < 101; i++) {
-      add("web", "1", i % 2 == 1);
-      runFor(60);
-    }
+    flap(50);
     runFor(300);
+    flap(1);
+
+    assertThat(field("", "count")).hasSize(13).endsWith(1L, 90L, 1L, 1L);
+    assertThat(field("", "between")).endsWith("check 1 is critical", "", "");
+  }
+
+  @Test
+  void outageDuringFlappingHasItsOwnEntries() throws IOException {
+    flap(10);
+    long start = now;
+    add("web", "1", false);
+    runFor(20);
     add("web", "1", true);
 
-    assertThat(field("", "count")).hasSize(11).endsWith(1L, 92L, 1L);
-    assertThat(field("", "after")).endsWith("left_out", "returned");
+    assertThat(field("", "change")).endsWith("flapped", "left", "entered");
+    assertThat(field("", "time")).endsWith(start, start + 20_000);
+  }
+
+  private void flap(int times) {
+    for (int i = 0; i < times; i++) {
+      add("web", "1", false);
+      runFor(10);
+      add("web", "1", true);
+      runFor(60);
+    }
   }
 
   @Test
@@ -200,7 +218,7 @@ class HistoryWriterTest {
                 "10.0.0.1:80",
                 isReturned ? State.LEFT_OUT : State.RETURNED,
                 isReturned ? State.RETURNED : State.LEFT_OUT,
-                "none",
+                isReturned ? "current" : "none",
                 isReturned ? "no check is critical" : "check " + id + " is critical",
                 ""));
   }
