@@ -68,6 +68,9 @@ final class DiscoveryOracle {
   /// The further time that a host needs to test a row itself, if the probers do not know that row.
   private static final Duration OWN_TEST = Duration.ofSeconds(5);
 
+  /// A host cannot tell a shorter isolation from a false suspicion.
+  private static final Duration PARTITION_MIN = Duration.ofMillis(600);
+
   private static final int HISTORY_LINES = 60;
 
   /// What one host has to answer about one instance.
@@ -75,6 +78,12 @@ final class DiscoveryOracle {
     boolean mustReturn;
     boolean hasRows;
     boolean wasReturned;
+
+    /// When the host last heard the owner confirm the instance; null if it has not been good ever since.
+    @Nullable Long confirmedNanos;
+
+    /// Whether the instance was last known when the network healed, and nothing has happened to it since.
+    boolean isHealing;
 
     /// The immutable result of the last lookup, from which [#wasReturned] was derived.
     List<Instance> answer = List.of();
@@ -125,6 +134,7 @@ final class DiscoveryOracle {
           continue;
         }
         updateMustReturn(asker, instance, obligation);
+        updateHealing(asker, instance, obligation);
         String reason = whyLeftOut(asker, instance, obligation);
         if (agent != null) {
           List<Instance> answer = answers.computeIfAbsent(instance.service, agent::lookUp);
@@ -132,6 +142,11 @@ final class DiscoveryOracle {
               answer.equals(obligation.answer) ? obligation.wasReturned : instance.isIn(answer);
           obligation.answer = answer;
           compare(asker, instance, obligation, reason, isReturned);
+          boolean isLastKnown =
+              isReturned && answer.getFirst().scope() == Instance.Scope.LAST_KNOWN;
+          boolean hasBetter =
+              !answer.isEmpty() && answer.getFirst().scope() != Instance.Scope.LAST_KNOWN;
+          compareHealing(asker, instance, obligation, isLastKnown, isReturned || hasBetter);
         }
       }
       checkView(asker);
@@ -162,6 +177,12 @@ final class DiscoveryOracle {
       String reason = whyLeftOut(asker, subject, obligation);
       if (isJudged && (isCurrent || reason == null)) {
         compare(asker, subject, obligation, reason, routable.contains(subject.host.name));
+      }
+      updateHealing(asker, subject, obligation);
+      Host row = agent != null && isCurrent ? agent.registry.hosts().find(subject.host.name) : null;
+      if (row != null) {
+        compareHealing(
+            asker, subject, obligation, row.isLastKnown(), row.isLastKnown() || row.isRoutable());
       }
     }
   }
@@ -291,6 +312,39 @@ final class DiscoveryOracle {
       }
     }
     return true;
+  }
+
+  // While a partition heals. The rules above demand nothing until the nodes have settled.
+
+  private void updateHealing(
+      DiscoveryHost asker, DiscoveryInstance instance, Obligation obligation) {
+    if (!timeline.of(instance).good.holds()) {
+      obligation.confirmedNanos = null;
+    } else if (obligation.mustReturn && timeline.of(asker, instance.host).heard.holds()) {
+      obligation.confirmedNanos = cluster.now();
+      obligation.isHealing = false;
+    }
+    obligation.isHealing &=
+        obligation.confirmedNanos != null
+            && cluster.now() - obligation.confirmedNanos < KEEP_UNSUPERVISED.minus(DOWN).toNanos()
+            && timeline.clean.holds()
+            && timeline.of(instance).open.holds()
+            && timeline.of(asker).serving.lasts(SETTLE)
+            && timeline.of(instance.host).serving.lasts(SETTLE);
+  }
+
+  /// @param isServed whether clients get the instance, or one with better evidence
+  private void compareHealing(
+      DiscoveryHost asker,
+      DiscoveryInstance instance,
+      Obligation obligation,
+      boolean isLastKnown,
+      boolean isServed) {
+    if (obligation.isHealing && !isServed) {
+      throw violation(
+          asker, instance, "drops the last known " + instance + " while the partition heals");
+    }
+    obligation.isHealing |= isLastKnown && timeline.of(asker).isolated.lasts(PARTITION_MIN);
   }
 
   // When a host must leave an instance out.

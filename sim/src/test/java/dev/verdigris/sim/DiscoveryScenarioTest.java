@@ -595,6 +595,65 @@ class DiscoveryScenarioTest {
     assertAnswersStay(20, List.of(other), secret, false);
   }
 
+  /// The members return in another order each time.
+  @Test
+  void lastKnownInstanceAndItsHostStayWhileAPartitionHeals() {
+    DiscoveryAgent agent = Objects.requireNonNull(hosts.getFirst().agent);
+    for (int partition = 0; partition < 4; partition++) {
+      isolateFirstHost().run();
+
+      for (int millis = 0; millis < 10_000; millis += 2) {
+        cluster.world.run(Duration.ofMillis(2));
+        assertThat(agent.returns(only)).as("after %d ms", millis).isTrue();
+        assertThat(agent.registry.hosts().all().values())
+            .allMatch(each -> each.isRoutable() || each.isLastKnown());
+      }
+      observe(20);
+    }
+  }
+
+  @Test
+  void lastKnownInstanceOfADeadHostLeavesAfterThePartition() {
+    Runnable heal = isolateFirstHost();
+    cluster.powerOff(owner);
+    observe(10);
+
+    heal.run();
+
+    assertAnswersWithin(12, only, false);
+  }
+
+  @Test
+  void lastKnownInstanceThatHasFailedLeavesWhenItsOwnerReturns() {
+    Runnable heal = isolateFirstHost();
+    cluster.setState(only, State.FAILING);
+    observe(5);
+
+    heal.run();
+
+    assertAnswersWithin(3, only, false);
+  }
+
+  @Test
+  void lastKnownInstanceOfACrashedAgentStaysWhilePeersConfirmIt() {
+    Runnable heal = isolateFirstHost();
+    cluster.crash(owner);
+    observe(10);
+
+    heal.run();
+
+    assertAnswersStay(30, hosts, only, true);
+    cluster.setState(only, State.DEAD);
+    assertAnswersWithin(4, only, false);
+  }
+
+  /// Returns the action that heals the partition.
+  private Runnable isolateFirstHost() {
+    Runnable heal = cluster.cut(hosts.subList(0, 1), hosts.subList(1, HOSTS), true, true);
+    observe(30);
+    return heal;
+  }
+
   /// Registers another instance with the owner, and waits until all nodes return it.
   private DiscoveryInstance register(Kind kind) {
     DiscoveryInstance instance =

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 
 /// For how long each fact about a [DiscoveryCluster] has been true. It reads only the truth, and of
-/// the product only whether a catalog is ready to serve, and which members are neighbors.
+/// the product only whether a catalog is ready to serve, whether a node is isolated, and which members are neighbors.
 final class DiscoveryTimeline {
   /// How long the nodes get to agree on the members after an agent or a link has returned.
   static final Duration SETTLE = Duration.ofSeconds(15);
@@ -48,6 +48,7 @@ final class DiscoveryTimeline {
     final Streak serving = new Streak();
     final Streak silent = new Streak();
     final Streak off = new Streak();
+    final Streak isolated = new Streak();
     final Streak storeWorking = new Streak();
     final Streak fileWorking = new Streak();
 
@@ -82,6 +83,7 @@ final class DiscoveryTimeline {
           host.machine.processCount != processCount || (agent != null && !running.holds());
       processCount = host.machine.processCount;
       running.update(agent != null);
+      isolated.update(agent != null && agent.registry.health().failures().isIsolated());
       off.update(host.state == DiscoveryHost.State.OFF);
       silent.update(agent == null && !hasJustReturned);
       fileWorking.update(host.agent == null || host.agent.canWriteRegistrations());

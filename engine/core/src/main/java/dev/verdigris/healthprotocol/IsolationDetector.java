@@ -6,6 +6,7 @@ import dev.verdigris.time.Moment;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// Tells the failure of other nodes from the isolation of this one.
 ///
@@ -26,10 +27,23 @@ public final class IsolationDetector {
   /// How long an isolated node returns last known instances, unless peers keep instances for longer.
   public static final Duration LAST_KNOWN_MAX = Duration.ofMinutes(10);
 
+  /// A partition has healed when no further member has returned for this long.
+  static final Duration HEALING_WAIT = Duration.ofSeconds(8);
+
+  /// A shorter isolation was a false suspicion, which must not bring back the instances of a dead host.
+  private static final Duration PARTITION_MIN = Duration.ofMillis(500);
+
   private final Set<ActorId> lost = new HashSet<>();
+
+  /// The members that were still lost when the isolation ended, and have not returned.
+  private final Set<ActorId> awaited = new HashSet<>();
+
+  private boolean hasAwaitedReturned;
+  private @Nullable Moment healedAt;
   private Moment firstLoss = Moment.START;
   private Moment lastLoss = Moment.START;
   private boolean isIsolated;
+  private Moment isolatedAt = Moment.START;
 
   /// Creates a detector that has lost no member.
   public IsolationDetector() {}
@@ -43,13 +57,14 @@ public final class IsolationDetector {
 
   /// Stops counting a member that has returned, or is known to be gone for good.
   public void removeLost(ActorId member) {
+    hasAwaitedReturned |= awaited.remove(member);
     lost.remove(member);
   }
 
   /// Stops counting a member that is down on purpose.
   public void onDown(ActorId member, Event.DownReason reason) {
     if (reason == Event.DownReason.LEFT || reason == Event.DownReason.OTHER_CLUSTER) {
-      lost.remove(member);
+      removeLost(member);
     }
   }
 
@@ -61,7 +76,22 @@ public final class IsolationDetector {
     boolean before = isIsolated;
     isIsolated =
         lost.size() + unreachable > alive - unreachable + 1 || (distrustsSelf && !lost.isEmpty());
+    isolatedAt = before ? isolatedAt : now;
+    updateHealing(!isIsolated && now.isAfter(isolatedAt.plus(PARTITION_MIN)), now);
     return isIsolated != before;
+  }
+
+  private void updateHealing(boolean hasIsolationEnded, Moment now) {
+    if (hasIsolationEnded) {
+      awaited.addAll(lost);
+    }
+    if (hasIsolationEnded || hasAwaitedReturned) {
+      healedAt = now.plus(HEALING_WAIT);
+      hasAwaitedReturned = false;
+    } else if (healedAt != null && now.isAfter(healedAt)) {
+      healedAt = null;
+      awaited.clear();
+    }
   }
 
   private void closeOldOutage(Moment now) {
@@ -73,6 +103,17 @@ public final class IsolationDetector {
 
   public boolean isIsolated() {
     return isIsolated;
+  }
+
+  /// Returns whether an isolation has just ended. Members return one by one, so it means nothing yet
+  /// that one is still missing.
+  boolean isHealing() {
+    return healedAt != null;
+  }
+
+  /// Returns whether a partition is healing, and the member has yet to return from it.
+  public boolean awaits(ActorId member) {
+    return awaited.contains(member);
   }
 
   /// Returns whether this node is isolated, and lost the member in that outage.

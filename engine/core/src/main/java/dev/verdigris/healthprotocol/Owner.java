@@ -32,6 +32,9 @@ final class Owner {
   boolean hasLeft;
   OwnerStatus status = OwnerStatus.UP;
 
+  /// When the last known instances in [#status] expire.
+  Moment lastKnownUntil = Moment.START;
+
   Owner(ActorId actor, Moment now) {
     this.actor = actor;
     outage = Outage.unwitnessed(now);

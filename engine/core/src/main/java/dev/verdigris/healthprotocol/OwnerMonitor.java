@@ -1,7 +1,6 @@
 package dev.verdigris.healthprotocol;
 
 import static dev.verdigris.healthprotocol.InstanceDirectory.HOST;
-import static dev.verdigris.healthprotocol.IsolationDetector.LAST_KNOWN_MAX;
 import static dev.verdigris.model.InvariantViolationError.check;
 
 import dev.verdigris.collect.SmallCollections;
@@ -88,6 +87,7 @@ final class OwnerMonitor implements Sweep.Owners {
   private final LinkedHashSet<ActorId> awaited = new LinkedHashSet<>();
 
   private HealthProtocol.Settings settings;
+  private LastKnownPolicy lastKnown;
 
   OwnerMonitor(
       Ring ring,
@@ -111,11 +111,13 @@ final class OwnerMonitor implements Sweep.Owners {
     this.directory = directory;
     this.settings = settings;
     this.out = out;
+    lastKnown = new LastKnownPolicy(isolation, sweep, settings.unsupervisedMax());
     assigner = new ProbeAssigner(self, prober, fallback, directory);
   }
 
   void configure(HealthProtocol.Settings next) {
     settings = next;
+    lastKnown = new LastKnownPolicy(isolation, sweep, next.unsupervisedMax());
   }
 
   private Owner owner(ActorId actor, Moment now) {
@@ -292,6 +294,7 @@ final class OwnerMonitor implements Sweep.Owners {
       outage.returnedAt = ring.find(after) == null || next.isSuspected ? null : now;
       next.outage = outage;
       next.status = previous.status;
+      next.lastKnownUntil = previous.lastKnownUntil;
       previous.outage = Outage.unwitnessed(now);
     }
   }
@@ -378,7 +381,7 @@ final class OwnerMonitor implements Sweep.Owners {
       if (owner.outage == null) {
         owner.deregistering.values().removeIf(isExpired);
       }
-      if (owner.status.agent() == Agent.UNREACHABLE && !isLastKnown(owner, now)) {
+      if (owner.status.agent() == Agent.UNREACHABLE && !lastKnown.isCutOff(owner, now)) {
         outdated.add(owner.actor);
       }
     }
@@ -439,6 +442,11 @@ final class OwnerMonitor implements Sweep.Owners {
     assigner.assign(owner, remote, probers, isDown, settings.unsupervisedMax(), now);
     judgeFromHere(owner, isDown, verdicts, now);
     applySweep(owner, isDown, verdicts, now);
+    verdicts.replaceAll(
+        (id, verdict) ->
+            verdict == Verdict.UNREACHABLE_FROM_HERE && lastKnown.stays(owner, id, false, now)
+                ? Verdict.LAST_KNOWN
+                : verdict);
     setMember(remotelyProbed, owner.actor, !remote.isEmpty());
     setMember(
         pending,
@@ -516,7 +524,7 @@ final class OwnerMonitor implements Sweep.Owners {
     if (!ring.isUnreachable(owner.actor)) {
       return;
     }
-    boolean isLastKnown = isLastKnown(owner, now);
+    boolean isLastKnown = lastKnown.isCutOff(owner, now);
     if (isLastKnown && settings.unsupervisedMax().isZero()) {
       return;
     }
@@ -530,20 +538,6 @@ final class OwnerMonitor implements Sweep.Owners {
         verdicts.put(id, isLastKnown ? Verdict.LAST_KNOWN : Verdict.UNREACHABLE_FROM_HERE);
       }
     }
-  }
-
-  /// Returns whether this node lost an owner in its own isolation, and not too long ago.
-  private boolean isLastKnown(Owner owner, Moment now) {
-    if (!isolation.isIsolated()) {
-      return false;
-    }
-    Moment since =
-        owner.outage == null
-            ? sweep.unreachableSince(owner.actor)
-            : isolation.isCutOffFrom(owner.actor) ? owner.outage.since : null;
-    return since != null
-        && (since.plus(LAST_KNOWN_MAX).isAfter(now)
-            || since.plus(settings.unsupervisedMax()).isAfter(now));
   }
 
   private void updateHasLeft(Owner owner, @Nullable Presence presence, Moment now) {
@@ -636,7 +630,7 @@ final class OwnerMonitor implements Sweep.Owners {
             ? unsettled(owner, outage, log, now)
             : isSelf && log != null ? log.unchecked() : directory.instancesOf(actor);
     boolean isDown = outage.isDown(now) && !isSelf;
-    boolean isCutOff = isLastKnown(owner, now);
+    boolean isCutOff = lastKnown.isCutOff(owner, now);
     boolean isProbing = !settings.unsupervisedMax().isZero();
     // Probers withdraw when they see the owner return, which this node may see later. An
     // announcement from well before the outage is no sign of that.
@@ -682,12 +676,15 @@ final class OwnerMonitor implements Sweep.Owners {
       }
       boolean isBacked =
           outage.kept.containsKey(id) ? isReturning && outage.isBacked(id, now) : isCutOff;
+      boolean isRefuted = evidence == Evidence.FAILING || isDeregistered;
       if (outage.keeps(id, evidence, isBacked, mayOutliveOwner, now)) {
         if (isDown) {
           verdicts.put(id, Verdict.UNSUPERVISED);
         }
-      } else if (isCutOff && evidence != Evidence.FAILING && !isDeregistered) {
+      } else if (isCutOff && !isRefuted) {
         verdicts.put(id, isProbing ? Verdict.LAST_KNOWN : Verdict.UNSUPERVISED);
+      } else if (!isRefuted && lastKnown.stays(owner, id, evidence == Evidence.CONFIRMED, now)) {
+        verdicts.put(id, Verdict.LAST_KNOWN);
       } else if (!isDown) {
         verdicts.put(id, Verdict.DROPPED);
       }
@@ -725,8 +722,10 @@ final class OwnerMonitor implements Sweep.Owners {
   }
 
   private void publish(Owner owner, boolean isDown, Map<String, Verdict> verdicts, Moment now) {
+    owner.lastKnownUntil =
+        Objects.requireNonNullElse(lastKnown.deadline(owner), owner.lastKnownUntil);
     boolean isUnreachable =
-        isLastKnown(owner, now) && (isDown || verdicts.containsValue(Verdict.LAST_KNOWN));
+        (isDown && lastKnown.isCutOff(owner, now)) || verdicts.containsValue(Verdict.LAST_KNOWN);
     if (isUnreachable && !isDown) { // the default verdict changes with the agent's state
       directory
           .instancesOf(owner.actor)
@@ -754,8 +753,11 @@ final class OwnerMonitor implements Sweep.Owners {
       Outage outage = owner.outage;
       if (outage == null) {
         check(
-            owner.status.agent() == Agent.UP || owner.hasLeft || ring.isUnreachable(owner.actor),
-            "an owner without an outage is up");
+            owner.status.agent() == Agent.UP
+                || owner.hasLeft
+                || ring.isUnreachable(owner.actor)
+                || localProber.isTesting(owner.actor),
+            "an owner without an outage is up, unless this node cannot reach it");
         continue;
       }
       check(

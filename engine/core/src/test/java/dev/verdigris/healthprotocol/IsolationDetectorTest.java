@@ -58,6 +58,31 @@ class IsolationDetectorTest {
   }
 
   @Test
+  void missingMemberIsAwaitedWhileOthersKeepReturning() {
+    lose(4, 4);
+    detector.removeLost(new ActorId(0, 1));
+    detector.removeLost(new ActorId(0, 2));
+    detector.update(2, 0, false, second(100));
+    detector.removeLost(new ActorId(0, 3));
+    detector.update(3, 0, false, second(107));
+
+    detector.update(3, 0, false, second(114));
+    assertThat(detector.awaits(FIRST)).isTrue();
+    detector.update(3, 0, false, second(116));
+    assertThat(detector.awaits(FIRST)).isFalse();
+  }
+
+  @Test
+  void suspicionThatIsRefutedAtOnceIsNoPartition() {
+    lose(2, 2);
+    detector.removeLost(new ActorId(0, 1));
+
+    detector.update(1, 0, false, second(1).plus(Duration.ofMillis(200)));
+
+    assertThat(detector.isHealing()).isFalse();
+  }
+
+  @Test
   void membersThatLeaveAreNotLost() {
     detector.update(0, 0, false, second(1));
 

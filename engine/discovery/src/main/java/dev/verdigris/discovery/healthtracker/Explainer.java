@@ -131,7 +131,10 @@ record Explainer(
       case LAST_KNOWN ->
           instance.isUnreachable()
               ? dropReason(owner, instance.service())
-              : "last known: this node has lost most of its peers, and reaches no other instance";
+              : protocol.isIsolated()
+                  ? "last known: this node has lost most of its peers, and reaches no other"
+                      + " instance"
+                  : "last known: this node was cut off, and has no new result from its agent yet";
       case UNREACHABLE -> "it sets probe_remotely, and " + peerFailure(owner, id);
       case UNREACHABLE_FROM_HERE ->
           "this node cannot connect to its port, and gets no response from its agent";

@@ -28,14 +28,14 @@ final class LostMembers {
 
   void update(List<MemberView> members, Moment now) {
     int alive = (int) members.stream().filter(each -> each.liveness() == Liveness.ALIVE).count();
-    if (isolation.update(alive, 0, false, now)) {
-      isolatedAt = isolation.isIsolated() ? now : null;
+    if (isolation.update(alive, 0, false, now) && isolation.isIsolated()) {
+      isolatedAt = now;
     }
   }
 
   boolean isLastKnown(ActorId member, Moment now) {
     return isolatedAt != null
         && isolatedAt.plus(IsolationDetector.LAST_KNOWN_MAX).isAfter(now)
-        && isolation.isCutOffFrom(member);
+        && (isolation.isCutOffFrom(member) || isolation.awaits(member));
   }
 }

@@ -34,7 +34,7 @@ final class HostedRecords {
   }
 
   /// Leaves out the records of hosts that are not routable. If that leaves none, it returns those of
-  /// the last known hosts, which exist only while this node is isolated.
+  /// the last known hosts, which exist only during and just after an isolation.
   ///
   /// @param version changes whenever `hosts` does
   RecordSet select(Map<String, Host> hosts, long version) {
