@@ -91,6 +91,7 @@ public final class Main extends CommandGroup implements GlobalOptions {
 
   /// Runs one command and exits with its exit code.
   public static void main(String[] args) {
+    AddressCachePolicy.apply();
     NodeLauncher node = AgentArguments.parse(args);
     // Always write UTF-8, regardless of locale, so that a query prints the bytes that are stored in
     // the database.

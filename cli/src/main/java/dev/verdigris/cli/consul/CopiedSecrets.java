@@ -1,10 +1,10 @@
 package dev.verdigris.cli.consul;
 
-import dev.verdigris.component.SslContexts;
 import dev.verdigris.config.Config;
 import dev.verdigris.net.tls.CertificateFiles;
 import dev.verdigris.net.tls.KeyFiles;
 import dev.verdigris.net.tls.TlsException;
+import dev.verdigris.net.tls.TrustStores;
 import dev.verdigris.pki.PkiConfig;
 import dev.verdigris.pki.PkiFiles;
 import java.io.IOException;
@@ -51,7 +51,7 @@ record CopiedSecrets(Path directory) {
   Path copyAuthorities(String prefix, Path source) throws IOException, TlsException {
     Path file = directory.resolve(prefix + "ca");
     CertificateFiles.writeCertificates(
-        file, SslContexts.readAuthorities(source), CertificateFiles.Existing.REPLACE);
+        file, TrustStores.read(source), CertificateFiles.Existing.REPLACE);
     return giveToNode(file);
   }
 

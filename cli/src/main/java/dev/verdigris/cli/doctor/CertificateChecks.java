@@ -2,17 +2,21 @@ package dev.verdigris.cli.doctor;
 
 import dev.verdigris.config.Config;
 import dev.verdigris.config.PostgresConfig;
+import dev.verdigris.config.Telemetry;
+import dev.verdigris.discovery.consulapi.ConsulApiConfig;
 import dev.verdigris.discovery.frontend.DiscoveryConfig;
 import dev.verdigris.discovery.xds.XdsConfig;
+import dev.verdigris.http.component.ApiSettings;
 import dev.verdigris.net.FailureReason;
 import dev.verdigris.net.tls.CertificateValidator;
-import dev.verdigris.net.tls.Credentials;
 import dev.verdigris.net.tls.KeyFiles;
+import dev.verdigris.net.tls.ListenerIdentity;
 import dev.verdigris.net.tls.Revocations;
 import dev.verdigris.net.tls.Revocations.RevocationList;
 import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.net.tls.TlsFiles;
 import dev.verdigris.net.tls.TlsIdentity;
+import dev.verdigris.net.tls.ValidityWarning;
 import dev.verdigris.pki.PkiConfig;
 import dev.verdigris.pki.PkiFiles;
 import java.net.InetAddress;
@@ -72,16 +76,26 @@ public final class CertificateChecks {
     if (xds != null) {
       certificates.checkListener("discovery.xds_tls", xds.own(), xds.caFile(), xds.crlFiles());
     }
+    ConsulApiConfig.Tls consul =
+        config.get(DiscoveryConfig.class).frontEnd(ConsulApiConfig.class).tls();
+    if (consul != null) {
+      certificates.checkListener(consul.section(), consul.files(), consul.clientCa(), List.of());
+    }
+    KeyFiles api = config.get(ApiSettings.class).tls();
+    if (api != null) {
+      certificates.checkListener("api.tls", api, null, List.of());
+    }
+    KeyFiles metrics = config.get(Telemetry.class).prometheusTls();
+    if (metrics != null) {
+      certificates.checkListener("telemetry.prometheus.tls", metrics, null, List.of());
+    }
     return certificates.findings;
   }
 
   private void checkGossip(TlsFiles files, InetAddress advertised) {
     try {
       TlsIdentity identity = TlsIdentity.load(files);
-      X509Certificate own = Credentials.load(files.server()).certificate();
-      for (X509Certificate each : identity.certificates()) {
-        checkValidity(each, "gossip.tls", each.equals(own) ? remediesFor(files.server()) : MANUAL);
-      }
+      checkValidity("gossip.tls", identity.certificates(), files.server());
       checkRevocationLists(identity.revocations());
       for (String objection :
           CertificateValidator.problemsWithOwnCertificates(identity, advertised)) {
@@ -102,12 +116,9 @@ public final class CertificateChecks {
   private void checkListener(
       String section, KeyFiles own, @Nullable Path caFile, List<Path> crlFiles) {
     try {
-      checkValidity(Credentials.load(own).certificate(), section, remediesFor(own));
-      var revocations = Revocations.load(crlFiles);
-      if (caFile != null) {
-        revocations.authorities(caFile).forEach(each -> checkValidity(each, section, MANUAL));
-      }
-      checkRevocationLists(revocations);
+      var identity = ListenerIdentity.load(own, caFile, crlFiles);
+      checkValidity(section, identity.certificates(), own);
+      checkRevocationLists(identity.revocations());
     } catch (TlsException problem) {
       reportUnusable(section, problem);
     }
@@ -143,20 +154,17 @@ public final class CertificateChecks {
         : MANUAL;
   }
 
-  private void checkValidity(X509Certificate certificate, String section, Remedies remedies) {
-    String subject =
-        "the certificate of " + section + " for " + certificate.getSubjectX500Principal().getName();
-    Instant from = certificate.getNotBefore().toInstant();
-    Instant until = certificate.getNotAfter().toInstant();
-    if (from.isAfter(now)) {
-      findings.add(Finding.fault(subject + " is not valid until " + from, remedies.early()));
-    } else if (until.isBefore(now)) {
+  /// @param certificates starts with the one in `own`
+  private void checkValidity(String section, List<X509Certificate> certificates, KeyFiles own) {
+    for (ValidityWarning each : ValidityWarning.find(section, certificates, now)) {
+      Remedies remedies =
+          each.certificate().equals(certificates.getFirst()) ? remediesFor(own) : MANUAL;
       findings.add(
-          Finding.fault(
-              subject + " expired at " + until + ", so new connections are rejected",
-              remedies.expired()));
-    } else if (CertificateValidator.expiresSoon(certificate, now)) {
-      findings.add(Finding.notice(subject + " expires at " + until, remedies.expiring()));
+          switch (each.kind()) {
+            case NOT_YET_VALID -> Finding.fault(each.message(), remedies.early());
+            case EXPIRING -> Finding.notice(each.message(), remedies.expiring());
+            case EXPIRED -> Finding.fault(each.message(), remedies.expired());
+          });
     }
   }
 }

@@ -150,7 +150,7 @@ public final class DoctorCommand extends CliCommand implements Callable<Integer>
   private boolean checkNode(Target target) {
     try (AdminClient admin = target.admin()) {
       List<AdminResponse> problems = problems(admin);
-      findings.addAll(ProblemChecks.examine(problems));
+      findings.addAll(ProblemChecks.examine(ProblemChecks.notAmong(findings, problems)));
       if (ProblemChecks.preventsOtherChecks(problems)) {
         return false;
       }

@@ -24,6 +24,12 @@ final class ProblemChecks {
     return findings;
   }
 
+  /// Leaves out the problems that a check of the host's files has already found.
+  static List<AdminResponse> notAmong(List<Finding> findings, List<AdminResponse> problems) {
+    List<String> found = findings.stream().map(Finding::problem).toList();
+    return problems.stream().filter(each -> !found.contains(each.text("message"))).toList();
+  }
+
   /// Returns whether the other admin requests could hang or fail because of one of these problems.
   static boolean preventsOtherChecks(List<AdminResponse> problems) {
     List<String> codes =
@@ -76,6 +82,7 @@ final class ProblemChecks {
               text,
               "remove the cause on this node, then run `verdigris reload` if the problem remains"
                   + " (docs/reference/schema.md)");
+      case CERTIFICATE_EXPIRING -> fault(text, "replace it (docs/operations/certificates.md)");
       case OUTDATED_PEER -> fault(text, "see docs/operations/upgrade.md");
       case INBOUND_BLOCKED ->
           fault(

@@ -2,7 +2,6 @@ package dev.verdigris.net;
 
 import dev.verdigris.net.tls.CertificateNames;
 import dev.verdigris.net.tls.CertificateValidator;
-import dev.verdigris.net.tls.Revocations;
 import dev.verdigris.net.tls.TlsIdentity;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -10,43 +9,25 @@ import java.net.Socket;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
-import java.util.List;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/// Validates remote certificates against the trusted CAs and logs why one is rejected, because TLS
+/// Validates peer certificates against the trusted CAs and logs why one is rejected, because TLS
 /// reports no reason to either side. Thread-safe.
-public final class LoggingTrustManager extends X509ExtendedTrustManager {
+final class LoggingTrustManager extends X509ExtendedTrustManager {
   static final String REJECTED = "transport.certificate-refused ";
 
   private final X509ExtendedTrustManager delegate;
   private final ThrottledLog log;
   private final Consumer<InetSocketAddress> onRejectedServer;
 
-  private LoggingTrustManager(
-      X509ExtendedTrustManager delegate,
-      ThrottledLog log,
-      Consumer<InetSocketAddress> onRejectedServer) {
-    this.onRejectedServer = onRejectedServer;
-    this.delegate = delegate;
-    this.log = log;
-  }
-
-  /// Creates a trust manager for the certificates of peers.
   LoggingTrustManager(TlsIdentity identity, TransportContext context) {
-    this(
-        CertificateValidator.trustManager(identity.authorities(), identity.revocations()),
-        context.log(),
-        context.trust()::recordRejected);
-  }
-
-  /// Creates a trust manager for the certificates of TCP clients.
-  public static LoggingTrustManager ofClients(
-      List<X509Certificate> authorities, Revocations revocations) {
-    return new LoggingTrustManager(
-        CertificateValidator.trustManager(authorities, revocations), new ThrottledLog(), _ -> {});
+    this.delegate =
+        CertificateValidator.trustManager(identity.authorities(), identity.revocations());
+    this.log = context.log();
+    this.onRejectedServer = context.trust()::recordRejected;
   }
 
   private interface Check {
@@ -116,10 +97,7 @@ public final class LoggingTrustManager extends X509ExtendedTrustManager {
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket)
       throws CertificateException {
-    checkAndLog(
-        chain,
-        "certificate-refused for a client from=" + socket.getInetAddress().getHostAddress(),
-        () -> delegate.checkClientTrusted(chain, type, socket));
+    delegate.checkClientTrusted(chain, type, socket);
   }
 
   @Override

@@ -40,17 +40,22 @@ final class ThrottledLog {
 
   /// Logs `line`, or counts it as suppressed.
   void warn(String line) {
+    warn(line, line);
+  }
+
+  /// @param key identifies repeats, for lines that also contain a changing value such as the time
+  void warn(String key, String line) {
     long others;
     synchronized (this) {
       long now = nanoTime.getAsLong();
-      Long before = loggedAt.get(line);
+      Long before = loggedAt.get(key);
       if (now - nextNanos < 0 || before != null && now - before < REPEAT_NANOS) {
         suppressed++;
         return;
       }
       nextNanos = now + INTERVAL_NANOS;
-      loggedAt.remove(line);
-      loggedAt.putLast(line, now);
+      loggedAt.remove(key);
+      loggedAt.putLast(key, now);
       if (loggedAt.size() > LINES_MAX) {
         loggedAt.pollFirstEntry();
       }

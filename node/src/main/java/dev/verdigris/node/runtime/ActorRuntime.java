@@ -41,6 +41,7 @@ import dev.verdigris.node.storage.SchemaReconciler;
 import dev.verdigris.node.storage.Stores;
 import dev.verdigris.node.transport.Addresses;
 import dev.verdigris.node.transport.Bootstrap;
+import dev.verdigris.node.transport.CertificateExpiryMonitor;
 import dev.verdigris.node.transport.Certificates;
 import dev.verdigris.node.transport.FirewallReporter;
 import dev.verdigris.node.transport.LargeRowLimits;
@@ -173,6 +174,7 @@ final class ActorRuntime implements NodeContext, ReplicaVerifier.Host {
                   guard.trust(next.authorities());
                   transport.setIdentity(next);
                 }));
+    problems.addSource(() -> certificates.expiry().problems(Instant.now()));
 
     snapshotReceiver =
         new SnapshotReceiver(
@@ -461,6 +463,11 @@ final class ActorRuntime implements NodeContext, ReplicaVerifier.Host {
   @Override
   public ProblemRegistry problems() {
     return problems;
+  }
+
+  @Override
+  public CertificateExpiryMonitor certificateExpiry() {
+    return certificates.expiry();
   }
 
   @Override

@@ -16,6 +16,7 @@ import dev.verdigris.node.status.CatchUpStatus;
 import dev.verdigris.node.status.LocalView;
 import dev.verdigris.node.status.ProblemRegistry;
 import dev.verdigris.node.storage.SchemaReconciler;
+import dev.verdigris.node.transport.CertificateExpiryMonitor;
 import dev.verdigris.node.verify.ReplicaVerifier;
 import dev.verdigris.protocol.Event;
 import dev.verdigris.statemachine.NodeStateMachine;
@@ -67,6 +68,9 @@ public interface NodeContext {
 
   /// Returns the problems of this actor.
   ProblemRegistry problems();
+
+  /// Returns the monitor to which each listener reports the certificates that it uses.
+  CertificateExpiryMonitor certificateExpiry();
 
   /// Returns whether this actor has caught up with its peers.
   CatchUpStatus catchUp();

@@ -38,6 +38,9 @@ public enum ProblemCode {
 
   /// The disk that holds the database has little free space.
   DISK_NEARLY_FULL(false),
+  /// A certificate that a listener presents or trusts expires soon, or has expired. The certificates of
+  /// all nodes often expire together, so this must not take a node out of service.
+  CERTIFICATE_EXPIRING(false),
   /// Another live node has this node's name in the discovery catalog.
   DUPLICATE_NODE_NAME(false),
   /// A file with service definitions cannot be applied.

@@ -30,10 +30,14 @@ public final class Certificates implements AutoCloseable {
   /// Keeps the check of the node's own chain, which only logs, from competing with the start.
   private static final Duration FIRST_CHECK_DELAY = Duration.ofSeconds(3);
 
+  private static final String SECTION = "gossip.tls";
+
+  private final CertificateExpiryMonitor expiry = new CertificateExpiryMonitor();
   private final CertificateReloader reloader;
   private final Consumer<TlsIdentity> listener;
   private final InetAddress advertised;
   private final Scheduler.Task checks;
+  private final Scheduler.Task reminders;
   private volatile @Nullable TlsFiles files;
   private volatile TlsIdentity identity;
   private volatile List<X509CRL> unsavedRevocations = List.of();
@@ -58,11 +62,23 @@ public final class Certificates implements AutoCloseable {
     this.listener = listener;
     this.advertised = advertised;
     warnIfUnauthenticated();
-    reloader = new CertificateReloader(scheduler, "gossip.tls");
+    trackExpiry(files);
+    reloader = new CertificateReloader(scheduler, SECTION);
     reloader.watch(new FileWatcher(paths(files)), () -> load(files));
     checks =
         scheduler.repeat(
             "certificate-check", FIRST_CHECK_DELAY, WARNING_INTERVAL, this::logProblems);
+    reminders =
+        scheduler.repeat(
+            "certificate-expiry",
+            WARNING_INTERVAL,
+            WARNING_INTERVAL,
+            () -> expiry.logWarnings(Instant.now()));
+  }
+
+  /// Returns the monitor of these certificates, to which the other listeners add theirs.
+  public CertificateExpiryMonitor expiry() {
+    return expiry;
   }
 
   static TlsIdentity read(@Nullable TlsFiles files) throws TlsException {
@@ -108,6 +124,11 @@ public final class Certificates implements AutoCloseable {
         next.server().certificate().getNotAfter().toInstant());
     warnIfUnauthenticated();
     logProblems();
+    trackExpiry(source);
+  }
+
+  private void trackExpiry(@Nullable TlsFiles source) {
+    expiry.track(SECTION, source == null ? List.of() : identity.certificates());
   }
 
   private void warnIfUnauthenticated() {
@@ -124,14 +145,13 @@ public final class Certificates implements AutoCloseable {
     for (String problem : CertificateValidator.problemsWithOwnCertificates(identity, advertised)) {
       LOG.log(Level.ERROR, "peers with the same gossip.tls.ca_file will reject {0}", problem);
     }
-    if (files != null) {
-      CertificateExpiryWarner.logWarnings(identity, Instant.now());
-    }
+    CertificateExpiryMonitor.logOverdueLists(identity.revocations(), Instant.now());
   }
 
   @Override
   public void close() {
     checks.close();
+    reminders.close();
     reloader.close();
   }
 }

@@ -1,17 +1,14 @@
 package dev.verdigris.component;
 
-import dev.verdigris.net.tls.CertificateFiles;
 import dev.verdigris.net.tls.Credentials;
+import dev.verdigris.net.tls.ListenerIdentity;
 import dev.verdigris.net.tls.TlsException;
+import dev.verdigris.net.tls.TrustStores;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.X509Certificate;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
@@ -39,6 +36,15 @@ public final class SslContexts {
     }
   }
 
+  /// Creates a context for a listener.
+  ///
+  /// @throws IllegalArgumentException if the JDK rejects the key or a certificate
+  public static SSLContext forListener(ListenerIdentity identity) {
+    return create(
+        identity.own(),
+        Stream.ofNullable(identity.clientTrustManager()).toArray(TrustManager[]::new));
+  }
+
   private static KeyManager[] keyManagers(Credentials own) throws GeneralSecurityException {
     char[] noPassword = {};
     KeyStore store = emptyStore();
@@ -54,7 +60,7 @@ public final class SslContexts {
   public static TrustManager[] trustOnly(Path file) throws TlsException {
     try {
       KeyStore store = emptyStore();
-      for (X509Certificate each : readAuthorities(file)) {
+      for (X509Certificate each : TrustStores.read(file)) {
         store.setCertificateEntry("authority " + store.size(), each);
       }
       var managers = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
@@ -63,27 +69,6 @@ public final class SslContexts {
     } catch (GeneralSecurityException invalid) {
       throw new IllegalArgumentException(file + " cannot be used: " + invalid, invalid);
     }
-  }
-
-  /// Returns the certificates of a file, or of all files below a directory.
-  ///
-  /// @throws IllegalArgumentException if the directory is empty or unreadable
-  public static List<X509Certificate> readAuthorities(Path path) throws TlsException {
-    if (!Files.isDirectory(path)) {
-      return CertificateFiles.readCertificates(path);
-    }
-    var all = new ArrayList<X509Certificate>();
-    try (Stream<Path> files = Files.walk(path.toRealPath())) {
-      for (Path file : files.filter(Files::isRegularFile).sorted().toList()) {
-        all.addAll(CertificateFiles.readCertificates(file));
-      }
-    } catch (IOException | UncheckedIOException failure) {
-      throw new IllegalArgumentException("cannot list " + path, failure);
-    }
-    if (all.isEmpty()) {
-      throw new IllegalArgumentException("no certificate in " + path);
-    }
-    return all;
   }
 
   private static KeyStore emptyStore() throws GeneralSecurityException {

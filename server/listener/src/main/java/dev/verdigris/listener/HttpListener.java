@@ -154,7 +154,9 @@ public final class HttpListener implements AutoCloseable {
     connections.add(connection);
     connection.closeFuture().addListener(_ -> openCount.decrementAndGet());
     if (tls != null) {
-      connection.pipeline().addLast(new TlsSniffer(tls.newEngine(protocol.versions())));
+      connection
+          .pipeline()
+          .addLast(new TlsSniffer(tls.newEngine(protocol.versions()), tls.handshakeLog()));
     }
     protocol.serve(connection);
   }

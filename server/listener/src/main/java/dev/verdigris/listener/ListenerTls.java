@@ -2,13 +2,15 @@ package dev.verdigris.listener;
 
 import dev.verdigris.component.SslContexts;
 import dev.verdigris.net.FailureReason;
-import dev.verdigris.net.tls.Credentials;
+import dev.verdigris.net.HandshakeLog;
 import dev.verdigris.net.tls.KeyFiles;
+import dev.verdigris.net.tls.ListenerIdentity;
 import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.node.files.CertificateReloader;
 import dev.verdigris.node.files.FileWatcher;
 import dev.verdigris.node.lifecycle.ReloadFailedException;
 import dev.verdigris.node.lifecycle.Scheduler;
+import dev.verdigris.node.transport.CertificateExpiryMonitor;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -16,22 +18,33 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
-import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /// Whether the new connections of a listener need TLS, and with which certificate. Reloads the
 /// certificate when its files change. Thread-safe.
 public final class ListenerTls implements AutoCloseable {
-  private record State(boolean isRequired, @Nullable SSLContext context, boolean verifiesClients) {}
+  private record State(
+      boolean isRequired,
+      @Nullable SSLContext context,
+      boolean verifiesClients,
+      String section,
+      HandshakeLog log) {
+    static State withoutCertificate(boolean isRequired, String section) {
+      return new State(isRequired, null, false, section, new HandshakeLog(section));
+    }
+  }
 
   private final String section;
   private final CertificateReloader reloader;
-  private volatile State state = new State(false, null, false);
+  private final CertificateExpiryMonitor expiry;
+  private volatile State state;
 
   /// Creates the settings for plain HTTP.
   ///
   /// @param section the table of the configuration that specifies the files, for messages
-  public ListenerTls(Scheduler scheduler, String section) {
+  public ListenerTls(Scheduler scheduler, CertificateExpiryMonitor expiry, String section) {
+    this.expiry = expiry;
+    this.state = State.withoutCertificate(false, section);
     this.section = section;
     this.reloader = new CertificateReloader(scheduler, section);
   }
@@ -44,17 +57,17 @@ public final class ListenerTls implements AutoCloseable {
   public void start(@Nullable KeyFiles initial, @Nullable KeyFiles latest)
       throws IOException, TlsException {
     try {
-      use(latest, null);
+      use(section, latest, null);
     } catch (TlsException unusable) {
       if (latest == null || latest.equals(initial)) {
         throw unusable;
       }
       if (initial == null) {
-        state = new State(true, null, false); // rejects all connections
-        reloader.watch(new FileWatcher(paths(latest)), () -> load(latest, null));
+        state = State.withoutCertificate(true, section); // rejects all connections
+        reloader.watch(new FileWatcher(paths(latest)), () -> load(section, latest, null));
         reloader.retry();
       } else {
-        use(initial, null);
+        use(section, initial, null);
       }
     }
   }
@@ -64,7 +77,7 @@ public final class ListenerTls implements AutoCloseable {
   /// @param files null for plain HTTP
   public void reconfigure(@Nullable KeyFiles files) throws ReloadFailedException {
     try {
-      use(files, null);
+      use(section, files, null);
     } catch (IOException | TlsException | IllegalArgumentException problem) {
       throw new ReloadFailedException(
           "the certificate of "
@@ -77,28 +90,38 @@ public final class ListenerTls implements AutoCloseable {
 
   /// Applies files to new connections. If they cannot be used, the previous ones remain.
   ///
+  /// @param source the table of the configuration that specifies these files
   /// @param clientCa the CAs of which each client needs a certificate; null to request none
-  public void use(@Nullable KeyFiles files, @Nullable Path clientCa)
+  public void use(String source, @Nullable KeyFiles files, @Nullable Path clientCa)
       throws IOException, TlsException {
     reloader.load(
         Stream.concat(paths(files).stream(), Stream.ofNullable(clientCa)).toList(),
-        () -> load(files, clientCa));
+        () -> load(source, files, clientCa));
   }
 
   private static List<Path> paths(@Nullable KeyFiles files) {
     return files == null ? List.of() : List.of(files.certificate(), files.key());
   }
 
-  private void load(@Nullable KeyFiles files, @Nullable Path clientCa) throws TlsException {
-    state =
-        files == null
-            ? new State(false, null, false)
-            : new State(
-                true,
-                SslContexts.create(
-                    Credentials.load(files),
-                    clientCa == null ? new TrustManager[0] : SslContexts.trustOnly(clientCa)),
-                clientCa != null);
+  private void load(String source, @Nullable KeyFiles files, @Nullable Path clientCa)
+      throws TlsException {
+    String previous = state.section();
+    if (files == null) {
+      state = State.withoutCertificate(false, source);
+      expiry.track(source, List.of());
+    } else {
+      var identity = ListenerIdentity.load(files, clientCa, List.of());
+      SSLContext context = SslContexts.forListener(identity);
+      state = new State(true, context, clientCa != null, source, new HandshakeLog(source));
+      expiry.track(source, identity.certificates());
+    }
+    if (!previous.equals(source)) {
+      expiry.track(previous, List.of());
+    }
+  }
+
+  HandshakeLog handshakeLog() {
+    return state.log();
   }
 
   /// Returns whether new connections need TLS.

@@ -12,6 +12,7 @@ import dev.verdigris.net.tls.CertificateFiles;
 import dev.verdigris.net.tls.KeyFiles;
 import dev.verdigris.node.lifecycle.Scheduler;
 import dev.verdigris.node.lifecycle.ShutdownStack;
+import dev.verdigris.node.transport.CertificateExpiryMonitor;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -45,7 +46,11 @@ class HttpListenerTest {
   private final ShutdownStack resources = new ShutdownStack();
   private final ListenerTls tls =
       resources.add(
-          "tls", new ListenerTls(resources.add("scheduler", new Scheduler()), "test.tls"));
+          "tls",
+          new ListenerTls(
+              resources.add("scheduler", new Scheduler()),
+              new CertificateExpiryMonitor(),
+              "test.tls"));
   private final CompletableFuture<Boolean> mayClose = new CompletableFuture<>();
   @TempDir private Path directory;
   private @Nullable AddressSet addresses;

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.verdigris.access.Role;
 import dev.verdigris.access.User;
-import dev.verdigris.net.LoggingTrustManager;
 import dev.verdigris.net.tls.CertificateAuthority;
 import dev.verdigris.net.tls.CertificateFiles;
 import dev.verdigris.net.tls.CertificateFiles.Existing;
 import dev.verdigris.net.tls.Credentials;
+import dev.verdigris.net.tls.ListenerIdentity;
 import dev.verdigris.net.tls.Revocations;
 import dev.verdigris.postgres.sql.command.Dialect;
 import dev.verdigris.postgres.startup.ListenerConfig;
@@ -78,8 +78,10 @@ class ClientCertificatesTest {
   private void enableTls(boolean requiresCertificate, boolean usesTrustAuth) {
     var tls =
         new ServerTls(
-            authority.issueServer(List.of(InetAddress.getLoopbackAddress()), List.of(), now),
-            LoggingTrustManager.ofClients(authority.credentials().chain(), Revocations.NONE),
+            new ListenerIdentity(
+                authority.issueServer(List.of(InetAddress.getLoopbackAddress()), List.of(), now),
+                authority.credentials().chain(),
+                Revocations.NONE),
             requiresCertificate);
     var listener =
         new ListenerConfig(

@@ -68,6 +68,18 @@ public record Credentials(PrivateKey key, List<X509Certificate> chain) {
     return chain.getFirst();
   }
 
+  /// Returns the leaf certificate and, if the chain has it, its issuer's. The rest of a chain can be
+  /// cross-signed roots, whose expiry is harmless.
+  List<X509Certificate> leafAndIssuer() {
+    X509Certificate leaf = certificate();
+    return chain.stream()
+        .filter(
+            each ->
+                each.equals(leaf)
+                    || each.getSubjectX500Principal().equals(leaf.getIssuerX500Principal()))
+        .toList();
+  }
+
   /// Returns whether the keys are a pair, by signing and verifying a sample or by deriving the public key.
   public static boolean keysMatch(PrivateKey key, PublicKey publicKey) {
     if (!key.getAlgorithm().equals(publicKey.getAlgorithm())) {

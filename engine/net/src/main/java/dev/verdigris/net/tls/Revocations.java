@@ -119,7 +119,12 @@ public record Revocations(List<RevocationList> lists) {
   /// @throws TlsException if the file is unreadable, all CAs are revoked, or a CRL is not signed by
   ///     its stated issuer
   public List<X509Certificate> authorities(Path file) throws TlsException {
-    List<X509Certificate> authorities = CertificateFiles.readCertificates(file);
+    return authorities(CertificateFiles.readCertificates(file), file);
+  }
+
+  /// @param file where `authorities` were read, for messages
+  List<X509Certificate> authorities(List<X509Certificate> authorities, Path file)
+      throws TlsException {
     for (RevocationList list : lists) {
       List<X509Certificate> matchingIssuers =
           authorities.stream()

@@ -84,9 +84,9 @@ public record TlsIdentity(
   /// Returns, without duplicates, all certificates whose expiry matters to peers: this node's and
   /// the CAs'.
   public List<X509Certificate> certificates() {
-    var all = new LinkedHashSet<>(List.of(server.certificate()));
+    var all = new LinkedHashSet<>(server.leafAndIssuer());
     if (client != null) {
-      all.add(client.certificate());
+      all.addAll(client.leafAndIssuer());
     }
     all.addAll(authorities);
     return List.copyOf(all);

@@ -1,6 +1,7 @@
 package dev.verdigris.discovery.checks;
 
 import dev.verdigris.discovery.definition.Probe;
+import dev.verdigris.net.tls.TrustStores;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -18,12 +19,12 @@ import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.X509Certificate;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import javax.net.ssl.SNIServerName;
@@ -43,18 +44,26 @@ final class Connector {
   private record ContextKey(boolean skipVerify, boolean isHttp2) {}
 
   private final EventLoop loop;
-  private final List<X509Certificate> authorities;
+
   private final Map<ContextKey, SslContext> contexts = new HashMap<>();
 
-  /// @param authorities the trusted CAs; empty for those of the JVM
+  /// Null until a probe needs the CAs of the host.
+  private @Nullable CompletableFuture<List<X509Certificate>> authorities;
+
+  /// @param authorities the trusted CAs; empty for those of the host
   Connector(EventLoop loop, List<X509Certificate> authorities) {
     this.loop = loop;
-    this.authorities = authorities;
+    this.authorities =
+        authorities.isEmpty() ? null : CompletableFuture.completedFuture(authorities);
   }
 
   /// Connects and completes the TLS handshake, or fails the attempt. The channel is closed when the
   /// attempt ends.
   void connect(Target target, Attempt attempt, Consumer<Channel> onConnected) {
+    if (target.tls() != null && !target.tls().skipVerify() && !authorities().isDone()) {
+      await(authorities(), attempt, _ -> connect(target, attempt, onConnected));
+      return;
+    }
     List<InetAddress> allowed = attempt.addresses();
     if (allowed != null) {
       connect(allowed, target, attempt, onConnected);
@@ -65,17 +74,18 @@ final class Connector {
       connect(List.of(literal), target, attempt, onConnected);
       return;
     }
-    Thread.ofVirtual()
-        .name("check-resolver")
-        .start(
-            () -> {
-              try {
-                List<InetAddress> addresses = List.of(InetAddress.getAllByName(target.host()));
-                post(() -> connect(addresses, target, attempt, onConnected));
-              } catch (UnknownHostException unknown) {
-                post(() -> attempt.fail(unknown));
-              }
-            });
+    await(
+        NameResolver.resolve(target.host()),
+        attempt,
+        addresses -> connect(addresses, target, attempt, onConnected));
+  }
+
+  /// Continues on the event loop with a result from another thread, or fails the attempt.
+  private <T> void await(CompletableFuture<T> result, Attempt attempt, Consumer<T> next) {
+    var _ =
+        result.whenComplete(
+            (value, failure) ->
+                post(failure == null ? () -> next.accept(value) : () -> attempt.fail(failure)));
   }
 
   /// Runs a task on the event loop, unless that has stopped.
@@ -174,6 +184,16 @@ final class Connector {
     }
   }
 
+  /// The host's CAs are hundreds of files, so reading them on the event loop would delay other probes.
+  private CompletableFuture<List<X509Certificate>> authorities() {
+    if (authorities == null) {
+      authorities =
+          CompletableFuture.supplyAsync(
+              () -> TrustStores.ofHost(System.getenv()), Thread::startVirtualThread);
+    }
+    return authorities;
+  }
+
   private SslContext context(ContextKey key) throws SSLException {
     SslContext context = contexts.get(key);
     if (context == null) {
@@ -181,8 +201,8 @@ final class Connector {
       builder.endpointIdentificationAlgorithm(key.skipVerify() ? null : "HTTPS");
       if (key.skipVerify()) {
         builder.trustManager(InsecureTrustManagerFactory.INSTANCE);
-      } else if (!authorities.isEmpty()) {
-        builder.trustManager(authorities);
+      } else {
+        builder.trustManager(authorities().join());
       }
       if (key.isHttp2()) {
         builder.applicationProtocolConfig(

@@ -21,7 +21,7 @@ public final class NetworkProbes implements Probes, AutoCloseable {
   private @Nullable ProbeRunner runner;
   private boolean isClosed;
 
-  /// @param authorities the CAs that HTTPS and TLS probes trust; empty for those of the JVM
+  /// @param authorities the CAs that HTTPS and TLS probes trust; empty for those of the host
   public NetworkProbes(List<X509Certificate> authorities) {
     this.authorities = authorities;
   }

@@ -10,8 +10,8 @@ import java.net.NetworkInterface;
 import java.net.Proxy;
 import java.net.Socket;
 import java.net.SocketException;
-import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import jdk.net.ExtendedSocketOptions;
@@ -84,10 +84,11 @@ final class PortProber {
   /// Blocks for a name.
   static List<InetAddress> resolve(String host, boolean isOwnerOnLoopback) {
     try {
-      return Arrays.stream(InetAddress.getAllByName(host))
-          .filter(each -> isAllowed(each, isOwnerOnLoopback))
-          .toList();
-    } catch (IOException _) {
+      InetAddress literal = NetUtil.createInetAddressFromIpAddressString(host);
+      List<InetAddress> all =
+          literal == null ? NameResolver.resolve(host).join() : List.of(literal);
+      return all.stream().filter(each -> isAllowed(each, isOwnerOnLoopback)).toList();
+    } catch (CompletionException _) {
       return List.of();
     }
   }

@@ -39,7 +39,7 @@ public final class ProbeRunner implements AutoCloseable {
   private final Slots scripts = new Slots(SCRIPTS_MAX);
   private final Set<Task> tasks = new HashSet<>();
 
-  /// @param authorities the CAs that HTTPS and TLS probes trust; empty for those of the JVM
+  /// @param authorities the CAs that HTTPS and TLS probes trust; empty for those of the host
   public ProbeRunner(List<X509Certificate> authorities) {
     connector = new Connector(loop, authorities);
   }

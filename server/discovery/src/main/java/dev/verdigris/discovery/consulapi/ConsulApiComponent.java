@@ -42,7 +42,8 @@ final class ConsulApiComponent implements Component<ConsulApiConfig> {
     this.context = context;
     this.config = config;
     this.applied = config;
-    this.tls = new ListenerTls(context.server().node().scheduler(), ConsulApiSection.TLS);
+    NodeContext node = context.server().node();
+    this.tls = new ListenerTls(node.scheduler(), node.certificateExpiry(), ConsulApiSection.TLS);
   }
 
   /// Uses the latest addresses and rules, so that a restart as a new actor does not briefly admit
@@ -113,7 +114,11 @@ final class ConsulApiComponent implements Component<ConsulApiConfig> {
 
   private void loadCertificates(ConsulApiConfig next) throws IOException, TlsException {
     ConsulApiConfig.Tls settings = next.tls();
-    tls.use(settings == null ? null : settings.files(), next.clientCa());
+    if (settings == null) {
+      tls.use(ConsulApiSection.TLS, null, null);
+    } else {
+      tls.use(settings.section(), settings.files(), settings.clientCa());
+    }
   }
 
   private Running open(ConsulApiConfig rules) throws IOException {

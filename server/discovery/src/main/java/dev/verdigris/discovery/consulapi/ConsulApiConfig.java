@@ -25,7 +25,12 @@ public record ConsulApiConfig(
   /// `[discovery.consul_api_tls]` or `[discovery.consul_api_mtls]`.
   ///
   /// @param clientCa the CAs of which each client needs a certificate; null if it needs none
-  public record Tls(List<InetSocketAddress> addresses, KeyFiles files, @Nullable Path clientCa) {}
+  public record Tls(List<InetSocketAddress> addresses, KeyFiles files, @Nullable Path clientCa) {
+    /// Returns the name of the table that has these settings.
+    public String section() {
+      return clientCa == null ? ConsulApiSection.TLS : ConsulApiSection.MTLS;
+    }
+  }
 
   /// Returns all addresses without TLS, those for admins last.
   public List<InetSocketAddress> plainAddresses() {

@@ -41,7 +41,7 @@ public final class ConsulApiSection implements FrontEndType<ConsulApiConfig> {
   private static final KeyPairKeys KEY_PAIR = KeyPairKeys.of(TLS);
 
   /// This is a table of its own, so that a release that cannot check clients leaves the port closed.
-  private static final String MTLS = "discovery.consul_api_mtls";
+  static final String MTLS = "discovery.consul_api_mtls";
 
   private static final Key<List<InetSocketAddress>> MTLS_ADDR = addressKeyOf(MTLS);
   private static final KeyPairKeys MTLS_KEY_PAIR = KeyPairKeys.of(MTLS);

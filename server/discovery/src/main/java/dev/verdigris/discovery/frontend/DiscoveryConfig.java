@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// @param isEnabled whether the configuration has the section
 /// @param services the instances in `[[discovery.services]]`
 /// @param sqlServices the queries in `[[discovery.sql_services]]`, by name
-/// @param checkCaFile the CAs that checks trust; null for those of the JVM
+/// @param checkCaFile the CAs that checks trust; null for those of the host
 /// @param frontEnds the record of each front end, by its class
 public record DiscoveryConfig(
     boolean isEnabled,

@@ -66,7 +66,7 @@ public final class RegistryService implements Registry, AutoCloseable {
   private volatile boolean isClosed;
 
   /// @param file the SQLite file that stores what clients have registered
-  /// @param authorities the CAs that probes trust; empty for those of the JVM
+  /// @param authorities the CAs that probes trust; empty for those of the host
   /// @param shutdown stops the process after this node has left
   public RegistryService(
       NodeContext node,

@@ -9,6 +9,7 @@ import dev.verdigris.discovery.catalog.Catalog;
 import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.node.lifecycle.ReloadFailedException;
 import dev.verdigris.node.lifecycle.Scheduler;
+import dev.verdigris.node.transport.CertificateExpiryMonitor;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class XdsFrontEnd implements Component<XdsConfig> {
   private final Catalog catalog;
   private final Scheduler scheduler;
+  private final CertificateExpiryMonitor expiry;
   private final XdsConfig config;
   private final Supplier<XdsConfig> latestConfig;
   private final XdsStats stats = new XdsStats();
@@ -33,12 +35,14 @@ final class XdsFrontEnd implements Component<XdsConfig> {
   XdsFrontEnd(
       Catalog catalog,
       Scheduler scheduler,
+      CertificateExpiryMonitor expiry,
       XdsConfig config,
       Supplier<XdsConfig> latestConfig,
       SocketBinder sockets) {
     this.sockets = sockets;
     this.rules = config;
     this.scheduler = scheduler;
+    this.expiry = expiry;
     this.latestConfig = latestConfig;
     this.catalog = catalog;
     this.config = config;
@@ -75,13 +79,13 @@ final class XdsFrontEnd implements Component<XdsConfig> {
   private XdsListener openWithUsableRules(InetSocketAddress address)
       throws IOException, TlsException {
     try {
-      return new XdsListener(address, catalog, rules, stats, scheduler);
+      return new XdsListener(address, catalog, rules, stats, scheduler, expiry);
     } catch (TlsException unusable) {
       if (rules.equals(config)) {
         throw unusable;
       }
       // A reload that failed must not stop the node. The reload after the restart reports it.
-      return new XdsListener(address, catalog, config, stats, scheduler);
+      return new XdsListener(address, catalog, config, stats, scheduler, expiry);
     }
   }
 

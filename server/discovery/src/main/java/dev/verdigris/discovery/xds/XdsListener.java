@@ -4,14 +4,14 @@ import dev.verdigris.component.Component;
 import dev.verdigris.component.HealthProblem;
 import dev.verdigris.discovery.catalog.Catalog;
 import dev.verdigris.net.FailureReason;
-import dev.verdigris.net.LoggingTrustManager;
 import dev.verdigris.net.tls.Credentials;
-import dev.verdigris.net.tls.Revocations;
+import dev.verdigris.net.tls.ListenerIdentity;
 import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.node.files.CertificateReloader;
 import dev.verdigris.node.files.FileWatcher;
 import dev.verdigris.node.lifecycle.ReloadFailedException;
 import dev.verdigris.node.lifecycle.Scheduler;
+import dev.verdigris.node.transport.CertificateExpiryMonitor;
 import io.grpc.netty.GrpcSslContexts;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
@@ -26,6 +26,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /// Runs an [XdsServer] at one address, and replaces it when its settings or certificate files
@@ -39,6 +40,7 @@ final class XdsListener implements AutoCloseable {
   private final XdsStats stats;
 
   private final CertificateReloader reloader;
+  private final CertificateExpiryMonitor expiry;
   private volatile List<HealthProblem> problems = List.of();
   private volatile InetSocketAddress address;
   private @Nullable XdsServer server; // confined to the reloader's calls until it is closed
@@ -48,12 +50,14 @@ final class XdsListener implements AutoCloseable {
       Catalog catalog,
       XdsConfig config,
       XdsStats stats,
-      Scheduler scheduler)
+      Scheduler scheduler,
+      CertificateExpiryMonitor expiry)
       throws IOException, TlsException {
     this.catalog = catalog;
     this.stats = stats;
+    this.expiry = expiry;
     this.address = requested;
-    this.reloader = new CertificateReloader(scheduler, "discovery.xds_tls");
+    this.reloader = new CertificateReloader(scheduler, XdsServer.TLS_SECTION);
     reloader.load(files(config.tls()), () -> restart(config));
     LOG.log(Level.INFO, "serving xDS address={0} tls={1}", address, config.tls() != null);
   }
@@ -96,7 +100,18 @@ final class XdsListener implements AutoCloseable {
 
   /// Leaves the server running if the certificates of `next` are unusable.
   private void restart(XdsConfig next) throws IOException, TlsException {
-    SslContext tls = tls(next.tls());
+    XdsConfig.Tls files = next.tls();
+    if (files == null) {
+      replaceServer(next, null);
+      expiry.track(XdsServer.TLS_SECTION, List.of());
+    } else {
+      var identity = ListenerIdentity.load(files.own(), files.caFile(), files.crlFiles());
+      replaceServer(next, tls(files, identity));
+      expiry.track(XdsServer.TLS_SECTION, identity.certificates());
+    }
+  }
+
+  private void replaceServer(XdsConfig next, @Nullable SslContext tls) throws IOException {
     if (server == null) {
       server = new XdsServer(address, catalog, next, tls, XdsLimits.DEFAULT, stats);
       address = server.address();
@@ -129,12 +144,8 @@ final class XdsListener implements AutoCloseable {
     return files;
   }
 
-  private static @Nullable SslContext tls(XdsConfig.@Nullable Tls files)
-      throws IOException, TlsException {
-    if (files == null) {
-      return null;
-    }
-    Credentials own = Credentials.load(files.own());
+  private static SslContext tls(XdsConfig.Tls files, ListenerIdentity identity) throws IOException {
+    Credentials own = identity.own();
     if (own.key() instanceof ECKey key
         && key.getParams().getOrder().bitLength() > ENVOY_CURVE_BITS) {
       LOG.log(
@@ -144,12 +155,9 @@ final class XdsListener implements AutoCloseable {
           files.own().certificate());
     }
     SslContextBuilder builder = SslContextBuilder.forServer(own.key(), own.chain());
-    if (files.caFile() != null) {
-      var revocations = Revocations.load(files.crlFiles());
-      builder
-          .clientAuth(ClientAuth.REQUIRE)
-          .trustManager(
-              LoggingTrustManager.ofClients(revocations.authorities(files.caFile()), revocations));
+    TrustManager clients = identity.clientTrustManager();
+    if (clients != null) {
+      builder.clientAuth(ClientAuth.REQUIRE).trustManager(clients);
     }
     return GrpcSslContexts.configure(builder, SslProvider.JDK).build();
   }

@@ -38,6 +38,7 @@ public final class XdsSection implements FrontEndType<XdsConfig> {
     return new XdsFrontEnd(
         context.catalog(),
         context.server().node().scheduler(),
+        context.server().node().certificateExpiry(),
         config,
         () -> context.server().latestConfig(DiscoveryConfig.class).frontEnd(XdsConfig.class),
         context.server().sockets());

@@ -3,6 +3,7 @@ package dev.verdigris.discovery.xds;
 import dev.verdigris.discovery.catalog.Catalog;
 import dev.verdigris.net.EventLoops;
 import dev.verdigris.net.FailureReason;
+import dev.verdigris.net.HandshakeLog;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Server;
@@ -27,6 +28,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The gRPC server of the aggregated discovery service, on one thread.
 final class XdsServer implements AutoCloseable {
+  static final String TLS_SECTION = "discovery.xds_tls";
+
   private static final String SERVICE = "envoy.service.discovery.v3.AggregatedDiscoveryService";
 
   static final MethodDescriptor<byte[], byte[]> STREAM_METHOD =
@@ -56,6 +59,7 @@ final class XdsServer implements AutoCloseable {
   }
 
   private final EventLoopGroup eventLoop = EventLoops.create(1, "xds");
+  private final HandshakeLog handshakes = new HandshakeLog(TLS_SECTION);
   private final Catalog catalog;
   private final XdsLimits limits;
   private final XdsStats stats;
@@ -158,6 +162,7 @@ final class XdsServer implements AutoCloseable {
                   return;
                 }
                 connections++;
+                connection.pipeline().addFirst(new HandshakeObserver(handshakes));
                 context.fireChannelRead(connection);
                 connection.closeFuture().addListener(_ -> connections--);
               }

@@ -13,6 +13,7 @@ import dev.verdigris.net.tls.Credentials;
 import dev.verdigris.net.tls.KeyFiles;
 import dev.verdigris.node.lifecycle.ReloadFailedException;
 import dev.verdigris.node.lifecycle.Scheduler;
+import dev.verdigris.node.transport.CertificateExpiryMonitor;
 import io.envoyproxy.envoy.config.cluster.v3.Cluster;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.GrpcSslContexts;
@@ -60,7 +61,14 @@ class XdsListenerTest {
         directory.resolve("ca.pem"), authority.credentials().chain(), Existing.FAIL);
     revoke(authority.issueClient(Instant.now()));
     catalog.markReady();
-    listener = new XdsListener(ANY_PORT, catalog, config("cert.pem"), stats, scheduler);
+    listener =
+        new XdsListener(
+            ANY_PORT,
+            catalog,
+            config("cert.pem"),
+            stats,
+            scheduler,
+            new CertificateExpiryMonitor());
     address = listener.address();
   }
 
@@ -113,7 +121,12 @@ class XdsListenerTest {
     var plaintext = new XdsConfig(ANY_PORT, false, true, false, null);
     var frontEnd =
         new XdsFrontEnd(
-            catalog, scheduler, plaintext, () -> config("cert.pem"), SocketBinder.withoutStore());
+            catalog,
+            scheduler,
+            new CertificateExpiryMonitor(),
+            plaintext,
+            () -> config("cert.pem"),
+            SocketBinder.withoutStore());
     frontEnd.start();
     try {
       address = frontEnd.addresses().getFirst();

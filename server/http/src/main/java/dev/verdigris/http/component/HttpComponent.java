@@ -31,7 +31,8 @@ final class HttpComponent implements Component<ApiSettings> {
   HttpComponent(ComponentContext context, ApiSettings settings) {
     this.context = context;
     this.settings = settings;
-    this.tls = new ListenerTls(context.node().scheduler(), "api.tls");
+    this.tls =
+        new ListenerTls(context.node().scheduler(), context.node().certificateExpiry(), "api.tls");
   }
 
   @Override

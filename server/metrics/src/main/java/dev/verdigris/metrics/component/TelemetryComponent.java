@@ -47,7 +47,11 @@ final class TelemetryComponent implements Component<Telemetry>, ClientObserver, 
   private TelemetryComponent(ComponentContext context, Telemetry config) {
     this.context = context;
     this.config = config;
-    this.tls = new ListenerTls(context.node().scheduler(), TelemetrySection.TLS.table());
+    this.tls =
+        new ListenerTls(
+            context.node().scheduler(),
+            context.node().certificateExpiry(),
+            TelemetrySection.TLS.table());
     metrics = config.prometheusAddr() == null ? null : new Metrics(context.version());
     traces = createTraces(context, config);
   }

@@ -5,15 +5,14 @@ import dev.verdigris.component.ComponentContext;
 import dev.verdigris.config.PostgresConfig;
 import dev.verdigris.config.PostgresConfig.Tls;
 import dev.verdigris.net.FailureReason;
-import dev.verdigris.net.LoggingTrustManager;
-import dev.verdigris.net.tls.Credentials;
+import dev.verdigris.net.tls.ListenerIdentity;
 import dev.verdigris.net.tls.Revocations;
 import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.node.files.CertificateReloader;
 import dev.verdigris.node.files.FileWatcher;
 import dev.verdigris.node.lifecycle.ReloadFailedException;
 import dev.verdigris.node.lifecycle.Scheduler;
-import dev.verdigris.node.transport.CertificateExpiryWarner;
+import dev.verdigris.node.transport.CertificateExpiryMonitor;
 import dev.verdigris.node.transport.Certificates;
 import dev.verdigris.postgres.PostgresServer;
 import dev.verdigris.postgres.sql.command.Dialect;
@@ -31,7 +30,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// The listeners of `[api.pg]`. Reloads their certificates when the files change.
 final class PostgresListeners implements AutoCloseable {
@@ -42,6 +40,7 @@ final class PostgresListeners implements AutoCloseable {
   private final PostgresServer server;
   private final Supplier<Dialect> defaultDialect;
   private final CertificateReloader reloader;
+  private final CertificateExpiryMonitor expiry;
   private final Scheduler.Task crlWarnings;
   private volatile List<Certificate> certificates;
 
@@ -63,9 +62,11 @@ final class PostgresListeners implements AutoCloseable {
             new ObserverAdapter(context.clientObserver()),
             context.sockets());
     LOG.log(Level.INFO, "serving the PostgreSQL protocol addresses={0}", server.addresses());
+    expiry = context.node().certificateExpiry();
     Scheduler scheduler = context.node().scheduler();
     reloader = new CertificateReloader(scheduler, "api.pg");
     reloader.watch(baseline, () -> reload(loaded));
+    trackExpiry();
     crlWarnings =
         scheduler.repeat(
             "certificate-expiry",
@@ -88,6 +89,7 @@ final class PostgresListeners implements AutoCloseable {
       server.reconfigure(listenerConfigs(config, loaded));
       certificates = loaded;
       reloader.watch(baseline, () -> reload(loaded));
+      trackExpiry();
     } catch (TlsException | IllegalArgumentException problem) {
       throw new ReloadFailedException(
           "the certificates of api.pg cannot be used, so the previous settings remain in effect: "
@@ -130,10 +132,7 @@ final class PostgresListeners implements AutoCloseable {
   }
 
   private static Certificate loadCertificate(Tls files) throws TlsException {
-    return new Certificate(
-        files,
-        new ServerTls(
-            Credentials.load(files.own()), clientTrustManager(files), files.verifyClient()));
+    return new Certificate(files, new ServerTls(loadIdentity(files), files.verifyClient()));
   }
 
   private static FileWatcher watcher(PostgresConfig config) {
@@ -148,19 +147,23 @@ final class PostgresListeners implements AutoCloseable {
     return new FileWatcher(paths);
   }
 
-  /// Returns the trust manager for client certificates, or null if none are requested.
-  private static @Nullable LoggingTrustManager clientTrustManager(Tls files) throws TlsException {
-    if (files.caFile() == null) {
-      return null;
-    }
-    var revocations = Revocations.load(files.crlFiles());
-    return LoggingTrustManager.ofClients(revocations.authorities(files.caFile()), revocations);
+  private static ListenerIdentity loadIdentity(Tls files) throws TlsException {
+    return ListenerIdentity.load(files.own(), files.caFile(), files.crlFiles());
+  }
+
+  private synchronized void trackExpiry() {
+    expiry.track(
+        ServerTls.SECTION,
+        certificates.stream()
+            .flatMap(each -> each.tls().identity().certificates().stream())
+            .distinct()
+            .toList());
   }
 
   private void warnOfExpiredCrls() {
     for (Certificate each : certificates) {
       try {
-        CertificateExpiryWarner.logWarnings(
+        CertificateExpiryMonitor.logOverdueLists(
             Revocations.load(each.files().crlFiles()), Instant.now());
       } catch (TlsException problem) {
         LOG.log(
@@ -172,15 +175,16 @@ final class PostgresListeners implements AutoCloseable {
   }
 
   /// The unusable files of one listener do not keep the others from being reloaded.
-  private static void reload(List<Certificate> certificates) throws TlsException {
+  private void reload(List<Certificate> certificates) throws TlsException {
     TlsException failure = null;
     for (Certificate each : certificates) {
       try {
-        each.tls().reload(Credentials.load(each.files().own()), clientTrustManager(each.files()));
+        each.tls().reload(loadIdentity(each.files()));
       } catch (TlsException unusable) {
         failure = unusable;
       }
     }
+    trackExpiry();
     if (failure != null) {
       throw failure;
     }

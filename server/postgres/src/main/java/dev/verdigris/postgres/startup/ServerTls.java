@@ -1,57 +1,60 @@
 package dev.verdigris.postgres.startup;
 
 import dev.verdigris.component.SslContexts;
-import dev.verdigris.net.tls.Credentials;
+import dev.verdigris.net.HandshakeLog;
+import dev.verdigris.net.tls.ListenerIdentity;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.Socket;
 import java.security.cert.X509Certificate;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSocket;
-import javax.net.ssl.TrustManager;
-import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /// The TLS settings of a listener, including client certificate verification.
 public final class ServerTls {
+  /// The table of the configuration that specifies the files.
+  public static final String SECTION = "api.pg.tls";
+
   /// The ALPN protocol name that clients must offer when they start TLS directly, without an
   /// SSLRequest.
   private static final String ALPN_PROTOCOL = "postgresql";
 
-  private record Keys(
-      SSLContext context, X509Certificate certificate, boolean requestsClientCertificate) {}
+  private record Keys(SSLContext context, ListenerIdentity identity) {}
 
   private final boolean requiresClientCertificate;
+  private final HandshakeLog log = new HandshakeLog(SECTION);
   private volatile Keys keys;
 
-  /// @param clientTrustManager verifies client certificates; null if none are requested
   /// @param requiresClientCertificate whether every client must present a certificate
   /// @throws IllegalArgumentException if the key or a certificate is invalid
-  public ServerTls(
-      Credentials own,
-      @Nullable X509TrustManager clientTrustManager,
-      boolean requiresClientCertificate) {
+  public ServerTls(ListenerIdentity identity, boolean requiresClientCertificate) {
     this.requiresClientCertificate = requiresClientCertificate;
-    this.keys = keys(own, clientTrustManager);
+    this.keys = keys(identity);
   }
 
   /// Replaces the key and certificates for future connections.
   ///
   /// @throws IllegalArgumentException if they are invalid; the previous ones then stay in use
-  public void reload(Credentials own, @Nullable X509TrustManager clientTrustManager) {
-    keys = keys(own, clientTrustManager);
+  public void reload(ListenerIdentity identity) {
+    keys = keys(identity);
   }
 
-  private static Keys keys(Credentials own, @Nullable X509TrustManager clients) {
-    TrustManager[] trusted = clients == null ? new TrustManager[0] : new TrustManager[] {clients};
-    return new Keys(SslContexts.create(own, trusted), own.certificate(), clients != null);
+  /// Returns the certificates that new connections use.
+  public ListenerIdentity identity() {
+    return keys.identity();
+  }
+
+  private static Keys keys(ListenerIdentity identity) {
+    return new Keys(SslContexts.forListener(identity), identity);
   }
 
   /// Returns the server certificate, which SCRAM uses for channel binding.
   X509Certificate certificate() {
-    return keys.certificate();
+    return identity().own().certificate();
   }
 
   boolean requiresClientCertificate() {
@@ -75,10 +78,15 @@ public final class ServerTls {
     if (requiresClientCertificate) {
       parameters.setNeedClientAuth(true);
     } else {
-      parameters.setWantClientAuth(current.requestsClientCertificate());
+      parameters.setWantClientAuth(!current.identity().authorities().isEmpty());
     }
     socket.setSSLParameters(parameters);
-    socket.startHandshake();
+    try {
+      socket.startHandshake();
+    } catch (SSLException failure) {
+      log.recordFailure(plain.getRemoteSocketAddress(), failure);
+      throw failure;
+    }
     if (consumed.length > 0 && !ALPN_PROTOCOL.equals(socket.getApplicationProtocol())) {
       throw new IOException(
           "the client started direct TLS without the ALPN protocol " + ALPN_PROTOCOL);
