@@ -14,10 +14,6 @@
   <name>Verdigris sql</name>
   <description>SQL parser, name resolver and printer for SQLite.</description>
 
-  <properties>
-    <test.jvm.args>--enable-native-access=ALL-UNNAMED,dev.verdigris.sqlite,org.xerial.sqlitejdbc</test.jvm.args>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>dev.verdigris</groupId>
@@ -25,4 +21,29 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <!-- The tests run on the class path, because they use more of the JDK than the module does. -->
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-testCompile</id>
+            <configuration>
+              <useModulePath>false</useModulePath>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <useModulePath>false</useModulePath>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
 </project>

@@ -441,7 +441,10 @@ final class ExpressionParser {
           && (tokens.accept("WITH", "TIME", "ZONE") || tokens.accept("WITHOUT", "TIME", "ZONE"))) {
         tokens.markPostgresOnly(); // SQLite allows a length only at the end of a type
         boolean hasZone = !tokens.since(start).text().toLowerCase(Locale.ROOT).contains("without");
-        type = hasZone ? type.replaceFirst("(?<!\\s)\\s*+\\(", "tz(") : type;
+        if (hasZone) {
+          int open = type.indexOf('(');
+          type = type.substring(0, open).stripTrailing() + "tz" + type.substring(open);
+        }
       }
     }
     if (tokens.isPostgres() && !type.isEmpty()) { // the standard's `text ARRAY`

@@ -4,11 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import com.sun.management.ThreadMXBean;
 import dev.verdigris.sql.Expression;
 import dev.verdigris.sql.MalformedSqlException;
 import dev.verdigris.sql.MalformedSqlException.Code;
+import java.lang.management.ManagementFactory;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -191,11 +192,24 @@ class PostgresScriptTest {
     "int, [], ''",
     "timestamp, '    ', x (1) WITH TIME ZONE"
   })
-  @Timeout(60)
   void parsesLongTypeNameInLinearTime(String before, String part, String after) {
-    String type = before + part.repeat(240_000) + after;
-    assertThat(script("CREATE TABLE t (a " + type + ")").command().sql())
-        .contains(part.repeat(240_000));
+    bytesToParse(before, part, after); // loads the classes
+    long small = bytesToParse(before, part.repeat(1_000), after);
+    long large = bytesToParse(before, part.repeat(10_000), after);
+
+    // Copying the name once for each part would take a hundred times as much.
+    assertThat(large).isLessThan(20 * small);
+  }
+
+  /// Returns the bytes that parsing a column of this type allocates.
+  private long bytesToParse(String before, String middle, String after) {
+    var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    String statement = "CREATE TABLE t (a " + before + middle + after + ")";
+    long start = threads.getCurrentThreadAllocatedBytes();
+    String printed = script(statement).command().sql();
+    long allocated = threads.getCurrentThreadAllocatedBytes() - start;
+    assertThat(printed).contains(middle);
+    return allocated;
   }
 
   @Test
