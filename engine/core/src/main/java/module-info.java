@@ -18,6 +18,7 @@ module dev.verdigris.core {
   exports dev.verdigris.removal;
   exports dev.verdigris.swim;
   exports dev.verdigris.sync;
+  exports dev.verdigris.text;
   exports dev.verdigris.time;
   exports dev.verdigris.verify;
   exports dev.verdigris.wire;

@@ -9,12 +9,12 @@ import dev.verdigris.cli.support.CommandFailedException;
 import dev.verdigris.cli.support.Target;
 import dev.verdigris.client.ClientException;
 import dev.verdigris.config.ConfigException;
-import dev.verdigris.logs.SafeText;
 import dev.verdigris.net.FailureReason;
 import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.node.files.FileProblem;
 import dev.verdigris.node.storage.BackupRejectedException;
 import dev.verdigris.pki.PkiException;
+import dev.verdigris.text.Secrets;
 import java.io.IOException;
 import java.io.PrintWriter;
 import org.jspecify.annotations.Nullable;
@@ -99,6 +99,6 @@ final class ErrorReporter {
   }
 
   private static void printError(PrintWriter err, String message) {
-    err.println("verdigris: " + SafeText.redactUrls(message.strip()));
+    err.println("verdigris: " + Secrets.redactUrls(message.strip()));
   }
 }

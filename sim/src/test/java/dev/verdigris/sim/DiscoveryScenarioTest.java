@@ -643,6 +643,14 @@ class DiscoveryScenarioTest {
     heal.run();
 
     assertAnswersStay(30, hosts, only, true);
+    DiscoveryAgent agent = Objects.requireNonNull(hosts.getFirst().agent);
+    assertThat(
+            agent
+                .registry
+                .health()
+                .explainExceptions(agent.catalog.service(only.service), List::of))
+        .singleElement()
+        .matches(each -> each.evidence().equals("last_known") && !each.instance().isUnsupervised());
     cluster.setState(only, State.DEAD);
     assertAnswersWithin(4, only, false);
   }

@@ -5,6 +5,9 @@ import dev.verdigris.admin.BlameRow;
 import dev.verdigris.cli.sql.TableLayout;
 import dev.verdigris.cli.sql.TerminalText;
 import dev.verdigris.cli.support.CliCommand;
+import dev.verdigris.component.Auditor;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -57,7 +60,21 @@ final class DbBlameCommand extends CliCommand implements Callable<Integer> {
     var text = new StringBuilder();
     TableLayout.of(lines(row), LINE_WIDTH).lines().forEach(line -> text.append(line).append('\n'));
     row.notes().forEach(note -> text.append('\n').append(TerminalText.visible(note)).append('\n'));
+    BlameReply.Write deletion = row.deletion();
+    if (deletion != null && Auditor.TABLES.contains(row.table())) {
+      text.append('\n').append(TerminalText.visible(findUserHint(deletion))).append('\n');
+    }
     return text.toString();
+  }
+
+  private static String findUserHint(BlameReply.Write deletion) {
+    String time = deletion.time();
+    String since =
+        time == null
+            ? "7d"
+            : Instant.parse(time).minusSeconds(60).truncatedTo(ChronoUnit.MINUTES).toString();
+    return "To find the user, run `verdigris service history --requests --since %s` on %s, or search its log for \"client request\"."
+        .formatted(since, node(deletion));
   }
 
   private static List<List<String>> lines(BlameReply row) {

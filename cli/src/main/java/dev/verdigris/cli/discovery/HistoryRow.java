@@ -3,6 +3,9 @@ package dev.verdigris.cli.discovery;
 import static dev.verdigris.admin.JsonFields.number;
 import static dev.verdigris.admin.JsonFields.text;
 
+import java.util.ArrayList;
+import java.util.List;
+
 /// An entry of the service history, as a node reports it. A gap has only its times and its reason.
 ///
 /// @param timeMillis the Unix time of the last change, or of the end of a gap
@@ -11,6 +14,7 @@ import static dev.verdigris.admin.JsonFields.text;
 /// @param count the number of changes, which is above 1 if the instance has flapped
 /// @param after the instance's state after the last change
 /// @param between what has interrupted that state, if the instance has flapped
+/// @param newAddress empty unless the instance has just appeared
 public record HistoryRow(
     long timeMillis,
     long sinceMillis,
@@ -23,7 +27,29 @@ public record HistoryRow(
     String after,
     String reason,
     String detail,
-    String between) {
+    String between,
+    String newAddress) {
+  /// Merges two lists by time. Each keeps its order, even if the node's clock was set back.
+  static List<HistoryRow> merge(List<HistoryRow> entries, List<HistoryRow> requests) {
+    var merged = new ArrayList<HistoryRow>();
+    int next = 0;
+    for (HistoryRow entry : entries) {
+      while (next < requests.size() && requests.get(next).timeMillis < entry.timeMillis) {
+        merged.add(requests.get(next++));
+      }
+      merged.add(entry);
+    }
+    merged.addAll(requests.subList(next, requests.size()));
+    return merged;
+  }
+
+  /// Reads a client's request, which has only its time and a description as its reason.
+  static HistoryRow fromRequestJson(Object json) {
+    long time = number(json, "time");
+    return new HistoryRow(
+        time, time, 0, 1, "request", "", "", "", "", text(json, "description"), "", "", "");
+  }
+
   public static HistoryRow fromJson(Object json) {
     return new HistoryRow(
         number(json, "time"),
@@ -37,6 +63,7 @@ public record HistoryRow(
         text(json, "after"),
         text(json, "reason"),
         text(json, "detail"),
-        text(json, "between"));
+        text(json, "between"),
+        text(json, "before").equals("absent") ? text(json, "address") : "");
   }
 }

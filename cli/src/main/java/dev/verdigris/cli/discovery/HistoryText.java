@@ -31,6 +31,8 @@ public final class HistoryText {
       String time = time(entry.timeMillis());
       if (change.equals("gap")) {
         lines.add(line(time(entry.sinceMillis()), change, "until " + time + ", " + entry.reason()));
+      } else if (change.equals("request")) {
+        lines.add(line(time, change, entry.reason()));
       } else if (event.size() <= LISTED_MAX) {
         lines.add(line(time, change, describe(entry)));
       } else if (printed.add(entry.event())) {
@@ -67,6 +69,7 @@ public final class HistoryText {
       line.append("%s changes since %s, and then %s: ".formatted(entry.count(), since, after));
     }
     line.append(entry.reason()).append(entry.detail().isEmpty() ? "" : ": " + entry.detail());
+    line.append(entry.newAddress().isEmpty() ? "" : " (" + entry.newAddress() + ")");
     return line + (entry.between().isEmpty() ? "" : "; briefly each time: " + entry.between());
   }
 

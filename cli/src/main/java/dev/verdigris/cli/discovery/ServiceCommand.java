@@ -11,6 +11,7 @@ import dev.verdigris.discovery.definition.Definitions;
 import dev.verdigris.discovery.definition.InvalidDefinitionException;
 import dev.verdigris.discovery.definition.Json;
 import dev.verdigris.discovery.definition.Names;
+import dev.verdigris.discovery.model.Check;
 import dev.verdigris.discovery.runtime.DefinitionFiles;
 import dev.verdigris.node.files.TextFile;
 import java.io.IOException;
@@ -134,14 +135,14 @@ public final class ServiceCommand extends CommandGroup {
     }
   }
 
-  private static List<@Nullable Object> row(Map<?, ?> instance) {
+  static List<@Nullable Object> row(Map<?, ?> instance) {
     return Arrays.<@Nullable Object>asList(
         instance.get("service"),
         instance.get("id"),
         instance.get("node"),
         address(instance),
         String.join(",", JsonFields.texts(instance, "tags")),
-        instance.get("status"),
+        "last_known".equals(instance.get("evidence")) ? "last known" : instance.get("status"),
         reason(instance));
   }
 
@@ -151,21 +152,31 @@ public final class ServiceCommand extends CommandGroup {
     return port == 0 ? host : Names.hostAndPort(host, port);
   }
 
-  /// Describes the first check that has the instance's status, unless that is passing.
+  /// Returns the verdict of `service explain`, unless the instance simply passes.
   private static String reason(Map<?, ?> instance) {
+    String reason = JsonFields.text(instance, "reason");
+    String verdict =
+        Boolean.FALSE.equals(instance.get("returned")) ? "left out: " + reason : reason;
+    String output = failingOutput(instance);
+    return verdict.isEmpty() || output.isEmpty() ? verdict + output : verdict + ": " + output;
+  }
+
+  /// Returns the output of the first reported check that has the instance's status, unless that is passing.
+  private static String failingOutput(Map<?, ?> instance) {
     for (Map<?, ?> check : JsonFields.objects(instance.get("checks"))) {
       if (!"passing".equals(check.get("status"))
+          && !Check.isDerived(JsonFields.text(check, "id"))
           && Objects.equals(check.get("status"), instance.get("status"))) {
         String output = String.valueOf(check.get("output")).strip();
         String notes = String.valueOf(check.get("notes")).strip();
         String text = output.isEmpty() ? "no result yet" : output;
         if ("maintenance".equals(check.get("type"))) {
-          text = "maintenance: " + notes;
+          text = notes;
         }
         return TerminalText.truncate(text.replaceAll("\\s+", " "), REASON_COLUMNS_MAX);
       }
     }
-    return Boolean.TRUE.equals(instance.get("unsupervised")) ? "unsupervised" : "";
+    return "";
   }
 
   @Command(

@@ -3,13 +3,11 @@ package dev.verdigris.cli.discovery;
 import dev.verdigris.admin.JsonFields;
 import dev.verdigris.cli.output.PrettyJson;
 import dev.verdigris.cli.support.CliCommand;
-import dev.verdigris.discovery.definition.GoDuration;
 import dev.verdigris.discovery.history.HistoryQuery;
 import dev.verdigris.discovery.historyservice.HistoryRequest;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,8 +19,21 @@ import picocli.CommandLine.Parameters;
 /// The `service history` command.
 @Command(
     name = "history",
-    description = "List when instances entered or left this node's answers, and why.")
+    description =
+        "List when instances entered or left this node's answers and why, and who changed services"
+            + " or deleted keys through this node.")
 final class ServiceHistoryCommand extends CliCommand implements Runnable {
+
+  private static final Duration DAY = Duration.ofDays(1);
+
+  /// What a node has reported, the oldest first.
+  private record History(
+      List<Map<?, ?>> entries,
+      List<Map<?, ?>> requests,
+      long beginsMillis,
+      boolean lacksEntries,
+      boolean lacksRequests) {}
+
   @Parameters(paramLabel = "SERVICE", arity = "0..1", description = "List only this service.")
   private String service = "";
 
@@ -36,8 +47,9 @@ final class ServiceHistoryCommand extends CliCommand implements Runnable {
       names = "--since",
       paramLabel = "TIME",
       description =
-          "Start of the period: an age such as 90m or 7d, or a time such as 2026-03-01T22:00, in"
-              + " UTC unless it has an offset (default: 24 hours before its end).")
+          "Start of the period: an age such as 90m or 7d, or a time such as 22:00 or"
+              + " 2026-03-01T22:00, in UTC unless it has an offset (default: 24 hours before its"
+              + " end).")
   private @Nullable String since;
 
   @Option(names = "--until", paramLabel = "TIME", description = "End of the period (default: now).")
@@ -52,74 +64,100 @@ final class ServiceHistoryCommand extends CliCommand implements Runnable {
   @Option(names = "--all", description = "List every instance of an event, not only the first few.")
   private boolean listsAll;
 
+  @Option(
+      names = "--requests",
+      description = "List only the requests of clients, with their users.")
+  private boolean listsOnlyRequests;
+
   @Option(names = "--json", description = "Print JSON, with every instance.")
   private boolean json;
 
   @Override
   public void run() {
     Instant now = Instant.now();
-    long end = until == null ? Long.MAX_VALUE : parseTime("--until", until, now);
-    long start =
-        since == null
-            ? Math.min(end, now.toEpochMilli()) - Duration.ofDays(1).toMillis()
-            : parseTime("--since", since, now);
+    long start = since == null ? 0 : parseTime("--since", since, now, now);
+    long end = Long.MAX_VALUE;
+    if (until != null) {
+      // A time of day is the first one after the start.
+      Instant latest = since == null ? now : Instant.ofEpochMilli(start).plus(DAY);
+      end = parseTime("--until", until, now, latest);
+    }
+    if (since == null) {
+      start = Math.min(end, now.toEpochMilli()) - DAY.toMillis();
+    }
     if (limit < 1) {
       throw usageError("--limit must be at least 1");
     } else if (start > end) {
       throw usageError("--since must be earlier than --until");
     }
-    var newestFirst = new ArrayList<Map<?, ?>>();
-    long cursor = 0;
-    long begins;
-    do {
-      int pageSize = Math.min(HistoryQuery.LIMIT_MAX, limit - newestFirst.size());
-      Object page =
-          ask(new HistoryRequest(new HistoryQuery(service, node, start, end, cursor, pageSize)))
-              .getFirst();
-      newestFirst.addAll(JsonFields.objects(JsonFields.at(page, "entries")));
-      cursor = JsonFields.number(page, "next");
-      begins = JsonFields.number(page, "begins");
-    } while (cursor != 0 && newestFirst.size() < limit);
-
+    History history = read(start, end);
     if (json) {
-      printLine(PrettyJson.of(newestFirst.reversed()));
+      printLine(PrettyJson.of(listsOnlyRequests ? history.requests : history.entries));
     } else {
-      List<HistoryRow> rows = newestFirst.reversed().stream().map(HistoryRow::fromJson).toList();
-      long from = cursor == 0 ? Math.max(start, begins) : rows.getFirst().timeMillis();
-      printLine(
-          (rows.isEmpty() ? "No changes since " : "Changes since ")
-              + HistoryText.time(from)
-              + (from == begins ? ", when this node's history begins" : ""));
-      HistoryText.lines(rows, listsAll).forEach(this::printLine);
-      if (rows.isEmpty() && !(service + node).isEmpty()) {
-        printNotice(
-            "verdigris: an unknown name has no changes either; see `verdigris service list`");
-      }
+      print(history, start);
     }
-    if (cursor != 0) {
+    if (history.lacksEntries) {
       printNotice("verdigris: older entries are omitted; raise --limit, or use --until");
+    }
+    if (history.lacksRequests && (listsOnlyRequests || !json)) {
+      printNotice("verdigris: older requests are omitted; use --until");
     }
   }
 
-  /// Returns a Unix time in milliseconds.
-  private long parseTime(String option, String text, Instant now) {
-    Duration age =
-        text.matches("\\d{1,5}d")
-            ? Duration.ofDays(Long.parseLong(text.substring(0, text.length() - 1)))
-            : GoDuration.parse(text);
-    if (age != null) {
-      return now.minus(age.abs()).toEpochMilli();
+  private History read(long start, long end) {
+    Object first = readPage(start, end, 0, limit);
+    var entries = new ArrayList<Map<?, ?>>();
+    long cursor = 0;
+    if (!listsOnlyRequests) {
+      do {
+        Object page = cursor == 0 ? first : readPage(start, end, cursor, limit - entries.size());
+        entries.addAll(JsonFields.objects(JsonFields.at(page, "entries")));
+        cursor = JsonFields.number(page, "next");
+      } while (cursor != 0 && entries.size() < limit);
     }
-    String time = text.replace(' ', 'T');
-    time += time.contains("T") ? "" : "T00:00";
+    return new History(
+        entries.reversed(),
+        JsonFields.objects(JsonFields.at(first, "requests")).reversed(),
+        JsonFields.number(first, "begins"),
+        cursor != 0,
+        Boolean.TRUE.equals(JsonFields.at(first, "more_requests")));
+  }
+
+  private @Nullable Object readPage(long start, long end, long cursor, int wanted) {
+    int size = Math.min(HistoryQuery.LIMIT_MAX, wanted);
+    return ask(new HistoryRequest(new HistoryQuery(service, node, start, end, cursor, size)))
+        .getFirst();
+  }
+
+  private void print(History history, long start) {
+    List<HistoryRow> entries = history.entries.stream().map(HistoryRow::fromJson).toList();
+    List<HistoryRow> rows =
+        HistoryRow.merge(
+            entries, history.requests.stream().map(HistoryRow::fromRequestJson).toList());
+    long from =
+        history.lacksEntries
+            ? entries.getFirst().timeMillis()
+            : Math.max(start, history.beginsMillis);
+    printLine(
+        (rows.isEmpty() ? "No changes since " : "Changes since ")
+            + HistoryText.time(from)
+            + (from == history.beginsMillis ? ", when this node's history begins" : ""));
+    HistoryText.lines(rows, listsAll).forEach(this::printLine);
+    if (rows.isEmpty() && !(service + node).isEmpty()) {
+      printNotice("verdigris: an unknown name has no changes either; see `verdigris service list`");
+    }
+    printHint("verdigris: a request and its user are listed only on the node that received it");
+  }
+
+  /// Returns a Unix time in milliseconds.
+  private long parseTime(String option, String text, Instant now, Instant latest) {
     try {
-      return OffsetDateTime.parse(time.matches(".*T.*[Z+-].*") ? time : time + "Z")
-          .toInstant()
-          .toEpochMilli();
+      return HistoryTimes.parse(text, now, latest).toEpochMilli();
     } catch (DateTimeException | ArithmeticException _) {
       throw usageError(
           option
-              + " must be an age such as 90m or 7d, or a time such as 2026-03-01T22:00, not '"
+              + " must be an age such as 90m or 7d, or a time such as 22:00 or 2026-03-01T22:00,"
+              + " not '"
               + text
               + "'");
     }

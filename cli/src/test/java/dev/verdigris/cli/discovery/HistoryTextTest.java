@@ -28,6 +28,6 @@ class HistoryTextTest {
 
   private static HistoryRow left(String node, String detail) {
     return new HistoryRow(
-        1_000, 1_000, 1, 1, "left", "web", "web", node, "", "it failed", detail, "");
+        1_000, 1_000, 1, 1, "left", "web", "web", node, "", "it failed", detail, "", "");
   }
 }

@@ -97,7 +97,8 @@ class ServiceCommandTest {
     assertThat(run("list web")).containsPattern("w1 .* \\[::1]:80 .* a,b .* passing");
 
     run("maintenance on w1 --reason deploy");
-    assertThat(run("list web")).containsPattern("critical .* maintenance: deploy");
+    assertThat(run("list web"))
+        .containsPattern("critical .* left out: it is in maintenance: deploy");
     run("maintenance off w1");
     assertThat(run("list web")).contains("passing");
 
@@ -112,6 +113,36 @@ class ServiceCommandTest {
     assertThat(run("history web --json")).contains("\"address\": \"[::1]:80\"");
     assertThat(run("history web --node b")).doesNotContain("w1");
     assertThat(run("history web --until 2020-01-01T10:00+02:00")).startsWith("No changes");
+  }
+
+  @Test
+  void historyShowsWhatARegistrationHasChangedAndWhoSentIt() {
+    run("register --name shop --port 80 --tag old");
+    run("register --name shop --port 80 --tag old");
+    run("register --name shop --port 80 --tag new");
+    run("register --name shop --port 81 --tag new");
+    run("maintenance on shop --reason deploy");
+    run("deregister shop");
+
+    String client = "request  " + System.getProperty("user.name") + " from admin-socket ";
+    assertThat(run("history shop"))
+        .contains("(10.0.0.1:80)", "in       shop on a: its tags changed (-old +new)")
+        .containsOnlyOnce(client + "registered shop on a: 10.0.0.1:80")
+        .containsSubsequence(
+            client + "registered shop on a: its port changed from 80 to 81",
+            client + "began maintenance of shop on a: deploy",
+            client + "deregistered shop on a");
+    assertThat(run("history shop --json"))
+        .contains("\"modified\": true")
+        .doesNotContain("admin-socket");
+    assertThat(run("history shop --json --requests")).contains("\"action\": \"deregister\"");
+  }
+
+  @Test
+  void listDoesNotCallALastKnownInstancePassing() {
+    var instance = Map.of("status", "passing", "evidence", "last_known", "reason", "why");
+
+    assertThat(ServiceCommand.row(instance)).endsWith("last known", "why");
   }
 
   @Test
@@ -142,6 +173,7 @@ class ServiceCommandTest {
     "deregister --all, 2, --node with --all",
     "deregister --node a --all, 1, is running",
     "history --since yesterday, 2, --since must be an age",
+    "history --since 25:00, 2, --since must be an age",
     "history --since 1h --until 2h, 2, must be earlier",
     "maintenance web, 2, on or off"
   })

@@ -3,6 +3,7 @@ package dev.verdigris.crr;
 import dev.verdigris.crr.actions.ActionPlanner;
 import dev.verdigris.crr.capture.Capture;
 import dev.verdigris.crr.capture.LastWriteWins;
+import dev.verdigris.crr.capture.RecordedRows;
 import dev.verdigris.crr.capture.ReplacedWrites;
 import dev.verdigris.crr.conflicts.CheckViolations;
 import dev.verdigris.crr.conflicts.Conflicts;
@@ -529,6 +530,12 @@ public final class Engine implements AutoCloseable {
     log.write(version.value(), timestamp, recordedContext, touched, capture.overwriting());
     keys.store();
     return new Seq(touched.count() - 1L);
+  }
+
+  /// Visits the captured rows of some tables. Call it after [#record].
+  public void forEachRecorded(List<String> names, RecordedRows.Visitor visitor) {
+    var rows = new RecordedRows(sql, tables, capture.touched());
+    names.forEach(name -> rows.forEach(name, visitor));
   }
 
   /// Reads the captured rows as a changeset. Call it after [#record].

@@ -5,6 +5,7 @@ import dev.verdigris.sqlite.Statement;
 import dev.verdigris.wire.WireFormat;
 import java.time.Instant;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The database as seen by a client transaction. It accepts any SQL except statements that would
@@ -95,6 +96,11 @@ public interface LocalSession {
   ///
   /// @param guard null allows all rows, which is the default
   void guardRows(@Nullable RowGuard guard);
+
+  /// Reports the transaction's changes to some replicated tables, if it commits. A later call replaces this one.
+  ///
+  /// @param listener runs on the writer, and must neither block nor throw
+  void reportChanges(List<String> tables, Consumer<ChangedRows> listener);
 
   /// Sets whether later statements are rejected if they insert, update or delete in a table that is
   /// not replicated. Triggers may still write such tables.

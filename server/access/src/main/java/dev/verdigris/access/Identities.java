@@ -22,6 +22,7 @@ public final class Identities {
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
   private final LoginGuard guard = new LoginGuard(this, System::nanoTime);
   private final RefusalLog refusals = new RefusalLog();
+  private final AuditLog audit = new AuditLog(System::currentTimeMillis);
   private volatile Registry registry;
 
   public Identities(List<User> users) {
@@ -36,6 +37,11 @@ public final class Identities {
   /// Returns the log to which listeners report missing permissions.
   public RefusalLog refusals() {
     return refusals;
+  }
+
+  /// Returns the log to which listeners report changes to services and deletions of keys.
+  public AuditLog audit() {
+    return audit;
   }
 
   /// Returns the user whose policy applies to the Consul API's requests without a token, if any.

@@ -14,6 +14,11 @@ public interface AdminHandler<R extends AdminRequest> {
     /// Sends a value that consists of maps with string keys, lists, strings, numbers, booleans and
     /// null.
     void json(@Nullable Object value) throws IOException;
+
+    /// Returns the operating system's user that has sent the request.
+    default String user() {
+      return "unknown";
+    }
   }
 
   /// Runs on the connection's virtual thread and may block. The client receives `"Success"` when

@@ -297,6 +297,17 @@ public final class AdminSocket implements AutoCloseable {
   }
 
   private record ReplyWriter(SocketChannel client) implements AdminHandler.Replies {
+
+    @Override
+    public String user() {
+      try {
+        UserPrincipal peer = userOf(client);
+        return peer == null ? AdminHandler.Replies.super.user() : peer.getName();
+      } catch (IOException _) {
+        return AdminHandler.Replies.super.user();
+      }
+    }
+
     @Override
     public void log(String message) throws IOException {
       ZonedDateTime now = ZonedDateTime.now(ZoneOffset.UTC);

@@ -1,6 +1,9 @@
 package dev.verdigris.agent;
 
+import dev.verdigris.access.AuditEvent.Action;
+import dev.verdigris.access.AuditEvent.Target;
 import dev.verdigris.admin.AdminHandler.Replies;
+import dev.verdigris.component.Auditor;
 import dev.verdigris.component.Component;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.NodeAddress;
@@ -29,6 +32,7 @@ record NodeRemoval(ComponentSet components) {
     }
     String name = actor == null ? nameOrActor : names.get(actor);
     if (name == null) {
+      audit(nameOrActor, replies);
       replies.log("this actor has no node name, so no certificate or catalog rows were removed");
       return;
     }
@@ -44,6 +48,9 @@ record NodeRemoval(ComponentSet components) {
         failure = failure == null ? incomplete : failure;
       }
     }
+    if (isKnown) {
+      audit(name, replies);
+    }
     if (failure != null) {
       throw failure;
     }
@@ -53,6 +60,11 @@ record NodeRemoval(ComponentSet components) {
               + name
               + "; `verdigris cluster membership-states` lists the members");
     }
+  }
+
+  private void audit(String name, Replies client) {
+    Auditor.ofAdmin(components.identities().audit(), client)
+        .record(Action.REMOVE_NODE, Target.ofNode(name), "");
   }
 
   /// A node that has been waiting for the host becomes ready only because of the earlier steps.

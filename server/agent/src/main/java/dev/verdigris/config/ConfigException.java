@@ -1,6 +1,6 @@
 package dev.verdigris.config;
 
-import dev.verdigris.logs.SafeText;
+import dev.verdigris.text.Secrets;
 
 /// Thrown when the configuration is invalid. The message gives the key, where it is set, and how to
 /// correct it.
@@ -8,6 +8,6 @@ public final class ConfigException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
   public ConfigException(String message) {
-    super(SafeText.redactUrls(message));
+    super(Secrets.redactUrls(message));
   }
 }

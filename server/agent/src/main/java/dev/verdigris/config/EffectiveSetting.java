@@ -2,7 +2,7 @@ package dev.verdigris.config;
 
 import dev.verdigris.component.config.Key;
 import dev.verdigris.component.config.Types;
-import dev.verdigris.logs.SafeText;
+import dev.verdigris.text.Secrets;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -60,7 +60,7 @@ public record EffectiveSetting(
   public String toString() {
     return key
         + " = "
-        + (isSecret ? "…" : SafeText.redactUrls(value.toString()))
+        + (isSecret ? "…" : Secrets.redactUrls(value.toString()))
         + " ("
         + origin
         + ")";
@@ -74,7 +74,7 @@ public record EffectiveSetting(
           list.stream().map(EffectiveSetting::literal).collect(Collectors.joining(", ", "[", "]"));
       case Enum<?> choice -> '"' + Types.written(choice) + '"';
       case InetSocketAddress address -> Types.quoted(address);
-      default -> '"' + Toml.tomlEscape(SafeText.redactUrls(value.toString())).toString() + '"';
+      default -> '"' + Toml.tomlEscape(Secrets.redactUrls(value.toString())).toString() + '"';
     };
   }
 }

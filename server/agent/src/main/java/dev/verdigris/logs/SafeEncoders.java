@@ -8,6 +8,7 @@ import ch.qos.logback.classic.pattern.ThrowableProxyConverter;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.encoder.Encoder;
 import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
+import dev.verdigris.text.Secrets;
 import java.nio.charset.StandardCharsets;
 import java.util.stream.Collectors;
 
@@ -24,7 +25,7 @@ final class SafeEncoders {
           public byte[] encode(ILoggingEvent event) {
             String line = new String(super.encode(event), StandardCharsets.UTF_8).stripTrailing();
             line = line.replace("\\/", "/"); // Logback escapes every slash, which would hide URLs.
-            return (SafeText.oneLine(SafeText.redactUrls(line)) + "\n")
+            return (SafeText.oneLine(Secrets.redactUrls(line)) + "\n")
                 .getBytes(StandardCharsets.UTF_8);
           }
         };
@@ -57,7 +58,7 @@ final class SafeEncoders {
   private static final class Message extends ClassicConverter {
     @Override
     public String convert(ILoggingEvent event) {
-      return SafeText.oneLine(SafeText.redactUrls(String.valueOf(event.getFormattedMessage())));
+      return SafeText.oneLine(Secrets.redactUrls(String.valueOf(event.getFormattedMessage())));
     }
   }
 
@@ -65,7 +66,7 @@ final class SafeEncoders {
   private static final class StackTrace extends ThrowableProxyConverter {
     @Override
     public String convert(ILoggingEvent event) {
-      return SafeText.redactUrls(super.convert(event))
+      return Secrets.redactUrls(super.convert(event))
           .lines()
           .map(line -> "  " + SafeText.oneLine(line.replace("\t", "  ")) + "\n")
           .collect(Collectors.joining());

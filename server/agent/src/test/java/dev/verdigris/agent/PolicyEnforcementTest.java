@@ -190,6 +190,63 @@ class PolicyEnforcementTest {
   }
 
   @Test
+  void historyNamesTheUserOfEachCommittedDeletionOfKeys() throws Exception {
+    for (String key : List.of("dir/1", "dir/2", "txn", "http", "pg", "kept")) {
+      consul("root", "PUT", "kv/blog/" + key, "x");
+    }
+    String delete = "DELETE FROM discovery_kv WHERE key = 'blog/%s'";
+
+    consul("blog", "DELETE", "kv/blog/dir?recurse", "");
+    consul("root", "PUT", "txn", "[{\"KV\": {\"Verb\": \"delete\", \"Key\": \"blog/txn\"}}]");
+    assertThat(transact("writer", delete.formatted("http"))).isEqualTo(200);
+    try (Connection connection = node.logIn("writer", "writer");
+        Statement statement = connection.createStatement()) {
+      connection.setAutoCommit(false);
+      statement.execute(delete.formatted("kept"));
+      connection.rollback();
+      statement.execute(delete.formatted("pg"));
+      var savepoint = connection.setSavepoint();
+      statement.execute(delete.formatted("kept"));
+      connection.rollback(savepoint);
+      connection.commit();
+    }
+
+    assertThat(post("root", "history"))
+        .contains(
+            "blog from 127.0.0.1 deleted blog/dir/*: 2 keys: blog/dir/1, blog/dir/2",
+            "root from 127.0.0.1 deleted blog/txn",
+            "writer from 127.0.0.1 deleted blog/http",
+            "root from 127.0.0.1 registered payments on host")
+        .containsOnlyOnce("writer from 127.0.0.1 deleted blog/pg")
+        .doesNotContain("blog/kept");
+    assertThat(post("blog", "history")).doesNotContain("delete_keys");
+  }
+
+  @Test
+  void historyNamesTheUserWhoEditsTheCatalogWithSql() throws Exception {
+    consul("root", "PUT", "catalog/register", "{\"Node\": \"nas\", \"Address\": \"192.0.2.9\"}");
+
+    assertThat(transact("root", "DELETE FROM discovery_nodes WHERE name = 'nas'")).isEqualTo(200);
+
+    assertThat(post("root", "history"))
+        .contains("root from 127.0.0.1 used SQL on discovery_nodes: deleted nas");
+  }
+
+  @Test
+  void outputOfACheckIsRedactedEverywhere() throws Exception {
+    consul("root", "PUT", "agent/check/fail/service:payments?note=postgres://app:hunter2@db", "");
+
+    assertThat(
+            List.of(
+                post("root", "history"),
+                post("root", "explain?service=payments"),
+                get("root", "health/checks/payments")))
+        .allSatisfy(
+            each -> assertThat(each).contains("postgres://REDACTED@db").doesNotContain("hunter2"));
+    assertThat(post("root", "explain?exceptions")).contains("check service:payments is critical");
+  }
+
+  @Test
   void aliasCheckNeedsToReadItsTarget() {
     String alias = "{\"Name\": \"blog\", \"Check\": {\"AliasService\": \"payments\"}}";
 
@@ -227,6 +284,7 @@ class PolicyEnforcementTest {
             "/v1/updates/discovery_kv",
             "/v1/discovery/explain?service=payments",
             "/v1/discovery/history?service=payments",
+            "/v1/discovery/explain?exceptions",
             "/v1/discovery/sql-instances",
             "/ui/api/blame?table=discovery_kv&key=secret")) {
       assertThat(node.status("POST", path, "writer", "{}")).as(path).isEqualTo(200);
@@ -397,6 +455,12 @@ class PolicyEnforcementTest {
 
   private int query(String user, String sql) throws IOException, InterruptedException {
     return node.status("POST", "/v1/queries", user, '"' + sql + '"');
+  }
+
+  private String post(String user, String route) throws IOException, InterruptedException {
+    try (InputStream body = node.send("POST", "/v1/discovery/" + route, user, "{}").body()) {
+      return new String(body.readAllBytes(), StandardCharsets.UTF_8);
+    }
   }
 
   private int transact(String user, String sql) throws IOException, InterruptedException {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.LoggingEvent;
+import dev.verdigris.text.Secrets;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -46,6 +47,6 @@ class SafeEncodersTest {
     "http://host and me@example, http://host and me@example"
   })
   void redactsOnlySecretsOfUrls(String text, String expected) {
-    assertThat(SafeText.redactUrls(text)).isEqualTo(expected);
+    assertThat(Secrets.redactUrls(text)).isEqualTo(expected);
   }
 }

@@ -1,5 +1,6 @@
 package dev.verdigris.discovery;
 
+import dev.verdigris.access.AuditLog;
 import dev.verdigris.admin.AdminRoute;
 import dev.verdigris.component.Component;
 import dev.verdigris.component.ComponentContext;
@@ -66,6 +67,7 @@ final class DiscoveryComponent implements Component<DiscoveryConfig> {
   private final MemoryCatalog catalog;
 
   private final RegistryService registry;
+  private AuditLog audit = new AuditLog(System::currentTimeMillis);
   private final DefinitionFiles files;
   private final List<FrontEnd<?>> frontEnds = new ArrayList<>();
   private final ShutdownStack created = new ShutdownStack();
@@ -101,6 +103,7 @@ final class DiscoveryComponent implements Component<DiscoveryConfig> {
     this(context.node(), context.version(), config, Long.MAX_VALUE, context::requestShutdown);
     var store = new QueryStore(node, catalog);
     queries = store;
+    audit = context.identities().audit();
     var shared =
         new DiscoveryContext(
             context,
@@ -398,7 +401,7 @@ final class DiscoveryComponent implements Component<DiscoveryConfig> {
     return withFrontEnds(
         List.<AdminRoute<?>>of(
             new AdminRoute<ServiceRequest>(
-                ServiceRequest::fromJson, new ServiceCommands(catalog, registry))),
+                ServiceRequest::fromJson, new ServiceCommands(catalog, registry, audit))),
         Component::adminRoutes);
   }
 
@@ -406,7 +409,7 @@ final class DiscoveryComponent implements Component<DiscoveryConfig> {
   public List<WebRoute> webRoutes() {
     return withFrontEnds(
         List.of(
-            ExplainRoute.of(new ServiceCommands(catalog, registry)),
+            ExplainRoute.of(new ServiceCommands(catalog, registry, audit)),
             SqlInstancesRoute.of(catalog, registry.sqlServices())),
         Component::webRoutes);
   }

@@ -1,5 +1,6 @@
 package dev.verdigris.http;
 
+import dev.verdigris.component.Auditor;
 import dev.verdigris.component.ClientObserver;
 import dev.verdigris.component.SqlAccess;
 import dev.verdigris.http.message.ApiError;
@@ -151,7 +152,7 @@ final class TransactionHandler implements Route.InlineHandler {
       AtomicReference<@Nullable Commit> commit) {
     IdempotentRequest once = IdempotentRequest.of(exchange, statements, context.format());
     try (TrackedStatement tracked = track(exchange, statements)) {
-      var work = work(once, exchange.principal(), statements, tracked, memory, context);
+      var work = work(once, exchange, statements, tracked, memory, context);
       return toResponse(
           exchange,
           context,
@@ -178,7 +179,7 @@ final class TransactionHandler implements Route.InlineHandler {
     try {
       store.transactAsync(
           context.deadline().tracking(tracked),
-          work(once, exchange.principal(), statements, tracked, memory, context),
+          work(once, exchange, statements, tracked, memory, context),
           isSmall(statements),
           outcome -> {
             tracked.close();
@@ -193,13 +194,16 @@ final class TransactionHandler implements Route.InlineHandler {
   /// @param once null if the request has no idempotency key
   private LocalWork<Result, RuntimeException> work(
       @Nullable IdempotentRequest once,
-      RequestPrincipal principal,
+      Exchange exchange,
       List<SqlStatement> statements,
       TrackedStatement tracked,
       RequestMemory.Reservation memory,
       RequestContext context) {
     RowFormat format = context.format();
+    RequestPrincipal principal = exchange.principal();
+    Auditor auditor = exchange.auditor();
     return session -> {
+      auditor.watch(session);
       session.requireReplicatedTables(context.replicas() != 0);
       Response earlier = once == null ? null : once.findResponse(session, memory);
       if (earlier != null) {

@@ -28,15 +28,7 @@ record Explainer(
     HealthProtocol protocol, OwnerDirectory directory, Node self, Moment now, long unixMillis) {
   /// @param otherRegion the instances to which the service would fail over
   List<Explanation> explain(ServiceView service, List<Instance> otherRegion) {
-    var ranks = new IdentityHashMap<Instance, Ranking.Rank>();
-    var datacenters = new TreeSet<>(List.of(self.datacenter()));
-    service.instances().forEach(each -> datacenters.add(each.node().datacenter()));
-    for (String datacenter : datacenters) {
-      List<Instance> remote =
-          datacenter.equalsIgnoreCase(self.datacenter()) ? otherRegion : List.of();
-      Ranking best = Ranking.of(service, datacenter, false, null, () -> remote);
-      best.instances().forEach(each -> ranks.put(each, best.rank()));
-    }
+    var ranks = rank(service, otherRegion);
     var all = new ArrayList<Explanation>();
     service.instances().forEach(each -> all.add(explain(each, ranks.get(each))));
 
@@ -48,6 +40,31 @@ record Explainer(
                     new Explanation(
                         each, ranks.get(each), Explanation.failoverReason(each), List.of())));
     return all;
+  }
+
+  /// Explains some instances of a service, without their observations.
+  List<Explanation> explainBriefly(
+      ServiceView service, List<Instance> selected, List<Instance> otherRegion) {
+    var ranks = rank(service, otherRegion);
+    return selected.stream()
+        .map(
+            each ->
+                new Explanation(each, ranks.get(each), reason(each, ranks.get(each)), List.of()))
+        .toList();
+  }
+
+  private IdentityHashMap<Instance, Ranking.Rank> rank(
+      ServiceView service, List<Instance> otherRegion) {
+    var ranks = new IdentityHashMap<Instance, Ranking.Rank>();
+    var datacenters = new TreeSet<>(List.of(self.datacenter()));
+    service.instances().forEach(each -> datacenters.add(each.node().datacenter()));
+    for (String datacenter : datacenters) {
+      List<Instance> remote =
+          datacenter.equalsIgnoreCase(self.datacenter()) ? otherRegion : List.of();
+      Ranking best = Ranking.of(service, datacenter, false, null, () -> remote);
+      best.instances().forEach(each -> ranks.put(each, best.rank()));
+    }
+    return ranks;
   }
 
   private Explanation explain(Instance instance, Ranking.@Nullable Rank rank) {

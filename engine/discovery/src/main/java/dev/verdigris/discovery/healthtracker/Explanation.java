@@ -3,6 +3,7 @@ package dev.verdigris.discovery.healthtracker;
 import dev.verdigris.discovery.catalog.Ranking;
 import dev.verdigris.discovery.model.Check;
 import dev.verdigris.discovery.model.Instance;
+import dev.verdigris.discovery.model.Status;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +28,7 @@ public record Explanation(
           "check " + check.id(),
           check.status().label(),
           check.changedAtMillis(),
-          check.isMaintenance() ? check.notes() : check.output());
+          check.detail());
     }
 
     private Map<String, Object> toJson() {
@@ -47,6 +48,17 @@ public record Explanation(
         + remote.node().datacenter();
   }
 
+  /// Returns whether an instance is anything other than passing, supervised and returned.
+  public static boolean isException(Instance instance) {
+    return instance.status() != Status.PASSING
+        || instance.isUnsupervised()
+        || instance.scope() == Instance.Scope.LAST_KNOWN;
+  }
+
+  public String evidence() {
+    return rank == null ? "none" : rank.label();
+  }
+
   public boolean isReturned() {
     return rank != null;
   }
@@ -62,7 +74,7 @@ public record Explanation(
     json.put("query", Objects.requireNonNullElse(instance.query(), ""));
     json.put("status", instance.status().label());
     json.put("returned", isReturned());
-    json.put("evidence", rank == null ? "none" : rank.label());
+    json.put("evidence", evidence());
     json.put("unsupervised", instance.isUnsupervised());
     json.put("reason", reason);
     json.put("observations", observations.stream().map(Observation::toJson).toList());

@@ -3,6 +3,7 @@ package dev.verdigris.discovery.healthtracker;
 import dev.verdigris.discovery.catalog.CatalogEditor;
 import dev.verdigris.discovery.catalog.MemoryCatalog;
 import dev.verdigris.discovery.catalog.Ranking;
+import dev.verdigris.discovery.catalog.ServiceView;
 import dev.verdigris.discovery.environment.Environment;
 import dev.verdigris.discovery.environment.TaskQueue.Timer;
 import dev.verdigris.discovery.hosts.CatalogHost;
@@ -521,6 +522,19 @@ public final class HealthTracker implements AutoCloseable {
   public List<Explanation> explain(String service, List<Instance> otherRegion) {
     return Objects.requireNonNull(
         call(() -> explainer().explain(catalog.service(service), otherRegion)));
+  }
+
+  /// Explains the [exceptions][Explanation#isException] of a service, without their observations.
+  public List<Explanation> explainExceptions(
+      ServiceView service, Supplier<List<Instance>> otherRegion) {
+    List<Instance> exceptions =
+        service.instances().stream().filter(Explanation::isException).toList();
+    if (exceptions.isEmpty()) {
+      return List.of();
+    }
+    List<Instance> standby = otherRegion.get();
+    return Objects.requireNonNull(
+        call(() -> explainer().explainBriefly(service, exceptions, standby)));
   }
 
   /// In a task, or [after its step][#afterStep]: returns the [Explanation#reason] of an instance of this cluster.

@@ -30,6 +30,7 @@ public sealed interface HistoryEntry {
       json.put("before", last.before().label());
       json.put("after", last.after().label());
       json.put("evidence", last.evidence());
+      json.put("modified", RegistrationDifference.begins(last.reason()));
       json.put("count", count);
       json.put(
           "between", between.stream().map(Cause::describe).collect(Collectors.joining("; then ")));

@@ -65,6 +65,11 @@ public final class HistoryFile implements AutoCloseable {
     lastGapNumber = lastNumber;
   }
 
+  /// Returns the connection, for further tables in the same file.
+  public Connection connection() {
+    return connection;
+  }
+
   /// Runs the methods that write in one transaction.
   public void transact(Runnable writes) {
     connection.exec("BEGIN IMMEDIATE");

@@ -271,12 +271,15 @@ public final class HistoryRecorder implements AutoCloseable {
   /// Adds what has happened, where the reason for the new state does not show it.
   private String cause(@Nullable RankedInstance before, RankedInstance after) {
     String reason = reason(after);
-    if (after.isFailover()) {
+    String difference =
+        before == null ? "" : RegistrationDifference.describe(before.instance(), after.instance());
+    if (!difference.isEmpty()) {
+      return difference + "; " + reason;
+    } else if (after.isFailover()) {
       return reason;
     } else if (before == null) {
       return (after.instance().isFromSql() ? "its row appeared; " : "it was registered; ") + reason;
-    } else if (after.hasMovedFrom(before)) {
-      return "its address changed; " + reason;
+
     } else if (before.instance().isInMaintenance() && !after.instance().isInMaintenance()) {
       return "its maintenance ended; " + reason;
     }

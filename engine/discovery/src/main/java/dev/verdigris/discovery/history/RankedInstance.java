@@ -38,7 +38,7 @@ record RankedInstance(Instance instance, @Nullable Rank rank, boolean isFailover
   boolean differsFrom(RankedInstance before) {
     if (rank != before.rank
         || instance.status() != before.instance.status()
-        || hasMovedFrom(before)) {
+        || !RegistrationDifference.describe(before.instance, instance).isEmpty()) {
       return true;
     }
     Check old = before.failingCheck();
@@ -47,11 +47,6 @@ record RankedInstance(Instance instance, @Nullable Rank rank, boolean isFailover
       return old != null || now != null;
     }
     return !old.id().equals(now.id()) || (old.output().isEmpty() && !now.output().isEmpty());
-  }
-
-  boolean hasMovedFrom(RankedInstance before) {
-    return !instance.address().equals(before.instance.address())
-        || instance.service().port() != before.instance.service().port();
   }
 
   String address() {

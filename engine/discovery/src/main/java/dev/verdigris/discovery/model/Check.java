@@ -1,5 +1,7 @@
 package dev.verdigris.discovery.model;
 
+import dev.verdigris.text.Secrets;
+
 /// The state of a health check.
 ///
 /// @param id unique among the checks of one node
@@ -68,6 +70,11 @@ public record Check(
   /// Returns the ID of the maintenance check of an instance, or of the node if the ID is empty.
   public static String maintenanceId(String serviceId) {
     return serviceId.isEmpty() ? NODE_MAINTENANCE_ID : SERVICE_MAINTENANCE_PREFIX + serviceId;
+  }
+
+  /// Returns whether each node derives the check with this ID from liveness or reachability.
+  public static boolean isDerived(String id) {
+    return id.equals(LIVENESS_ID) || id.startsWith(REACHABILITY_PREFIX);
   }
 
   public static String maintenanceName(String serviceId) {
@@ -140,11 +147,16 @@ public record Check(
         id, name, serviceId, type, status, output, notes, changedAtMillis, definition, probe);
   }
 
-  /// Returns the start of the output, or of the reason for a maintenance, without line breaks and other
-  /// control characters.
+  /// Returns the output, or the reason for a maintenance, with URLs redacted as in the log. The rows of Consul
+  /// and of earlier releases are not redacted yet.
+  public String detail() {
+    return Secrets.redactUrls(isMaintenance() ? notes : output);
+  }
+
+  /// Returns the start of [#detail], without line breaks and other control characters.
   public String summary() {
     var line = new StringBuilder();
-    String text = (isMaintenance() ? notes : output).strip();
+    String text = detail().strip();
     for (int count = 0; count < SUMMARY_CHARS_MAX && line.length() < text.length(); count++) {
       int next = text.codePointAt(line.length());
       line.appendCodePoint(Character.isISOControl(next) ? ' ' : next);

@@ -66,8 +66,7 @@ public record Instance(
 
   private static void addReported(List<Check> source, List<Check> reported) {
     for (Check each : source) {
-      if (!each.id().equals(Check.LIVENESS_ID)
-          && !each.id().startsWith(Check.REACHABILITY_PREFIX)) {
+      if (!Check.isDerived(each.id())) {
         reported.add(each);
       }
     }
@@ -79,9 +78,10 @@ public record Instance(
     return status == Status.WARNING ? service.weights().warning() : service.weights().passing();
   }
 
-  /// Returns whether the instance may receive traffic although its node is down.
+  /// Returns whether the instance may receive traffic although its node is down, and not merely as last known.
   public boolean isUnsupervised() {
     return status != Status.CRITICAL
+        && scope != Scope.LAST_KNOWN
         && (host.liveness() == NodeLiveness.UNSUPERVISED
             || host.liveness() == NodeLiveness.UNREACHABLE);
   }

@@ -4,6 +4,7 @@ import dev.verdigris.discovery.definition.CheckDefinition;
 import dev.verdigris.discovery.definition.DefinitionLimits;
 import dev.verdigris.discovery.model.Check;
 import dev.verdigris.discovery.model.Status;
+import dev.verdigris.text.Secrets;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -59,7 +60,7 @@ final class CheckState {
     Status status = value.status;
     boolean isFirst = !hasResult;
     hasResult = true;
-    latestOutput = clean(newOutput);
+    latestOutput = cleanOutput(newOutput);
     Status next;
     if (result == Status.CRITICAL) {
       successes = 0;
@@ -84,7 +85,7 @@ final class CheckState {
   ///
   /// @return whether the check's row has changed
   boolean set(Status newStatus, String newOutput, long nowMillis) {
-    String text = clean(newOutput);
+    String text = cleanOutput(newOutput);
     latestOutput = text;
     Value before = value;
     long changedAt = before.changedAtMillis;
@@ -106,6 +107,12 @@ final class CheckState {
     latestOutput = null;
     value = new Value(value.status, "", value.changedAtMillis);
     outputFrozenUntilMillis = 0;
+  }
+
+  /// Also redacts URLs, before a row or an announcement can spread or truncate their secrets.
+  static String cleanOutput(String text) {
+    int end = Math.min(text.length(), 2 * DefinitionLimits.TEXT_CHARS_MAX);
+    return clean(Secrets.redactUrls(text.substring(0, end)));
   }
 
   /// Truncates text, and makes it survive a round trip through UTF-8 unchanged.

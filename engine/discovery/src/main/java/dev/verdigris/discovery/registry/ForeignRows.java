@@ -241,7 +241,7 @@ public final class ForeignRows {
                 check.serviceId(),
                 check.type(),
                 check.status(),
-                CheckState.clean(check.output()),
+                CheckState.cleanOutput(check.output()),
                 CheckState.clean(check.notes()),
                 stored != null && stored.check().status() == check.status()
                     ? stored.check().changedAtMillis()

@@ -10,6 +10,8 @@ import dev.verdigris.store.LocalWork;
 import dev.verdigris.store.connection.ClientSqlAuthorizer;
 import dev.verdigris.store.connection.Connections;
 import dev.verdigris.versionvector.PendingVersionVector;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Runs client transactions on a replica and assigns each one a version.
@@ -54,6 +56,7 @@ public final class LocalWrites {
   /// roll back the whole transaction affects all members; see [#isAborted].
   public final class Group implements AutoCloseable {
     private final PendingVersionVector pending = transactions.versionVector().beginTransaction();
+    private final List<Runnable> afterCommit = new ArrayList<>();
     private int members;
     private boolean begun;
 
@@ -83,11 +86,18 @@ public final class LocalWrites {
                 new ForeignKeysPragma(engine.sql(), authorizer),
                 version);
         T value = runAsClient(work, session, version);
+        var reports = new ArrayList<Runnable>();
         var result =
             new LocalResult<T>(
-                value, transactions.recordVersion(pending, version, session.reliesOnStoredRows()));
+                value,
+                transactions.recordVersion(
+                    pending,
+                    version,
+                    session.reliesOnStoredRows(),
+                    () -> session.changeReport().prepare(engine, reports)));
         succeeded = true;
         members++;
+        afterCommit.addAll(reports);
         return result;
       } finally {
         engine.localEpoch().unpin();
@@ -127,6 +137,7 @@ public final class LocalWrites {
       if (members > 0) {
         transactions.commit(pending);
         begun = false;
+        afterCommit.forEach(Runnable::run);
       }
     }
 

@@ -200,6 +200,15 @@ public final class TransactionManager {
   /// @return null if no replicated row was touched, in which case the version is not used
   @Nullable Commit recordVersion(
       PendingVersionVector pending, DbVersion version, boolean reliesOnStoredRows) {
+    return recordVersion(pending, version, reliesOnStoredRows, () -> {});
+  }
+
+  /// @param inspection may read the recorded rows, and fail the transaction
+  @Nullable Commit recordVersion(
+      PendingVersionVector pending,
+      DbVersion version,
+      boolean reliesOnStoredRows,
+      Runnable inspection) {
     if (!connection.inTransaction() || engine.mustRollBack()) {
       throw new TransactionRolledBackException();
     }
@@ -217,6 +226,7 @@ public final class TransactionManager {
     Timestamp timestamp = clock.now();
     EpochState.Current renewedEpoch = engine.localEpoch().add(version);
     Seq lastSeq = engine.record(version, timestamp);
+    inspection.run();
     if (engine.tables().haveConflicts()) {
       resolveConflicts(() -> engine.maintainConstraints(version));
     }

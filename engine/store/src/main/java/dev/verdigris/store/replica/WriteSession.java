@@ -6,6 +6,7 @@ import dev.verdigris.model.Position;
 import dev.verdigris.schema.ClusterStatement;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.Statement;
+import dev.verdigris.store.ChangedRows;
 import dev.verdigris.store.Deadline;
 import dev.verdigris.store.GeneratedKey;
 import dev.verdigris.store.GeneratedValues;
@@ -30,6 +31,7 @@ public final class WriteSession implements LocalSession {
   private final DbVersion version;
   private @Nullable TablePolicy policy;
   private @Nullable OwnedRows ownedRows;
+  private ChangeReport changeReport = ChangeReport.NONE;
   private boolean requiresReplicatedTables;
   private boolean reliesOnStoredRows;
 
@@ -220,6 +222,15 @@ public final class WriteSession implements LocalSession {
       ownedRows = guard == null ? null : new OwnedRows(guard);
       privileged.guardRows(ownedRows);
     }
+  }
+
+  @Override
+  public void reportChanges(List<String> tables, Consumer<ChangedRows> listener) {
+    changeReport = new ChangeReport(tables, listener);
+  }
+
+  ChangeReport changeReport() {
+    return changeReport;
   }
 
   @Override

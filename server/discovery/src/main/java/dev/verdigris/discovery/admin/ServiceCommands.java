@@ -1,9 +1,12 @@
 package dev.verdigris.discovery.admin;
 
+import dev.verdigris.access.AuditLog;
 import dev.verdigris.admin.AdminHandler;
 import dev.verdigris.admin.AdminHandler.Replies;
+import dev.verdigris.component.Auditor;
 import dev.verdigris.discovery.catalog.Catalog;
 import dev.verdigris.discovery.catalog.Lookup;
+import dev.verdigris.discovery.catalog.Ranking.Rank;
 import dev.verdigris.discovery.catalog.ServiceView;
 import dev.verdigris.discovery.catalog.Topic;
 import dev.verdigris.discovery.definition.CheckDefinition;
@@ -11,6 +14,7 @@ import dev.verdigris.discovery.definition.DefinitionWriter;
 import dev.verdigris.discovery.definition.Definitions;
 import dev.verdigris.discovery.definition.InvalidDefinitionException;
 import dev.verdigris.discovery.definition.ServiceDefinition;
+import dev.verdigris.discovery.frontend.AuditedRegistry;
 import dev.verdigris.discovery.healthtracker.Explanation;
 import dev.verdigris.discovery.model.Check;
 import dev.verdigris.discovery.model.Instance;
@@ -18,7 +22,9 @@ import dev.verdigris.discovery.model.NodeView;
 import dev.verdigris.discovery.registry.RegistryException;
 import dev.verdigris.discovery.registry.RegistryException.Reason;
 import dev.verdigris.discovery.runtime.RegistryService;
+import dev.verdigris.text.Secrets;
 import java.io.IOException;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,8 +34,10 @@ import java.util.Objects;
 public final class ServiceCommands implements AdminHandler<ServiceRequest> {
   private final Catalog catalog;
   private final RegistryService registry;
+  private final AuditLog audit;
 
-  public ServiceCommands(Catalog catalog, RegistryService registry) {
+  public ServiceCommands(Catalog catalog, RegistryService registry, AuditLog audit) {
+    this.audit = audit;
     this.catalog = catalog;
     this.registry = registry;
   }
@@ -38,13 +46,18 @@ public final class ServiceCommands implements AdminHandler<ServiceRequest> {
   public void handle(ServiceRequest request, Replies replies)
       throws IOException, InvalidDefinitionException, RegistryException {
     String self = catalog.localNode().name();
+    var audited = new AuditedRegistry(registry, catalog, Auditor.ofAdmin(audit, replies));
     switch (request) {
       case ServiceRequest.Register(var document) -> {
         Definitions definitions = Definitions.file(document, false);
         if (definitions.equals(Definitions.NONE)) {
           throw new InvalidDefinitionException("the document defines no service and no check");
         }
-        registry.registerAll(definitions);
+        audited.register(
+            catalog.localNode(),
+            definitions.services().stream().map(ServiceDefinition::service).toList(),
+            () -> registry.registerAll(definitions));
+        definitions.checks().forEach(audited::recordCheck);
         for (ServiceDefinition each : definitions.services()) {
           replies.log("registered service " + each.service().id() + " on node " + self);
         }
@@ -55,22 +68,18 @@ public final class ServiceCommands implements AdminHandler<ServiceRequest> {
       case ServiceRequest.Deregister(var node, var id) -> {
         String owner = node.isEmpty() ? self : node;
         try {
-          registry.deregister(owner, id);
+          audited.deregister(owner, id);
         } catch (RegistryException rejection) {
           throw node.isEmpty() ? withOwners(rejection, id) : rejection;
         }
         replies.log("deregistered service " + id + " on node " + owner);
       }
       case ServiceRequest.RemoveNode(var node) -> {
-        registry.deregisterNode(node);
+        audited.deregisterNode(node);
         replies.log("removed node " + node + " and its services");
       }
       case ServiceRequest.Maintenance(var id, var enable, var reason) -> {
-        if (id.isEmpty()) {
-          registry.setNodeMaintenance(enable, reason);
-        } else {
-          registry.setServiceMaintenance(id, enable, reason);
-        }
+        audited.setMaintenance(id, enable, reason);
         replies.log(
             (id.isEmpty() ? "node " + self : "service " + id)
                 + (enable ? " is in maintenance" : " is not in maintenance"));
@@ -91,7 +100,7 @@ public final class ServiceCommands implements AdminHandler<ServiceRequest> {
         }
       }
       case ServiceRequest.Leave _ -> {
-        registry.leave();
+        audited.leave();
         replies.log("node " + self + " has withdrawn its instances and is shutting down");
       }
     }
@@ -119,9 +128,14 @@ public final class ServiceCommands implements AdminHandler<ServiceRequest> {
     requireComplete(service);
     for (ServiceView view :
         service.isEmpty() ? catalog.services() : List.of(catalog.service(service))) {
+      var exceptions = new IdentityHashMap<Instance, Explanation>();
+      exceptionsOf(view).forEach(each -> exceptions.put(each.instance(), each));
       for (Instance each : view.instances()) {
         if (node.isEmpty() || each.node().name().equalsIgnoreCase(node)) {
-          replies.json(json(each));
+          replies.json(
+              json(
+                  exceptions.getOrDefault(
+                      each, new Explanation(each, Rank.CURRENT, "", List.of()))));
         }
       }
     }
@@ -130,14 +144,25 @@ public final class ServiceCommands implements AdminHandler<ServiceRequest> {
   /// Returns an [Explanation] for each instance of a service, as JSON.
   public List<Map<String, Object>> explain(String service) throws RegistryException {
     requireComplete(service);
-    List<List<Instance>> others =
-        new Lookup(catalog, true).standby(catalog.service(service), false, null);
-    return registry
-        .health()
-        .explain(service, others.isEmpty() ? List.of() : others.getFirst())
-        .stream()
+
+    return registry.health().explain(service, standby(catalog.service(service))).stream()
         .map(Explanation::toJson)
         .toList();
+  }
+
+  /// Explains the [exceptions][Explanation#isException] of all services.
+  List<Explanation> exceptions() throws RegistryException {
+    requireComplete("");
+    return catalog.services().stream().flatMap(each -> exceptionsOf(each).stream()).toList();
+  }
+
+  private List<Explanation> exceptionsOf(ServiceView service) {
+    return registry.health().explainExceptions(service, () -> standby(service));
+  }
+
+  private List<Instance> standby(ServiceView service) {
+    List<List<Instance>> regions = new Lookup(catalog, true).standby(service, false, null);
+    return regions.isEmpty() ? List.of() : regions.getFirst();
   }
 
   /// @param service empty for all services
@@ -149,6 +174,14 @@ public final class ServiceCommands implements AdminHandler<ServiceRequest> {
     if (!catalog.isComplete(service.isEmpty() ? Topic.Listing.ALL : new Topic.OfService(service))) {
       throw new RegistryException(Reason.UNAVAILABLE, catalog.incompleteReason());
     }
+  }
+
+  private static Map<String, Object> json(Explanation verdict) {
+    Map<String, Object> json = json(verdict.instance());
+    json.put("returned", verdict.isReturned());
+    json.put("evidence", verdict.evidence());
+    json.put("reason", verdict.reason());
+    return json;
   }
 
   static Map<String, Object> json(Instance instance) {
@@ -173,7 +206,7 @@ public final class ServiceCommands implements AdminHandler<ServiceRequest> {
     json.put("id", check.id());
     json.put("type", check.type());
     json.put("status", check.status().label());
-    json.put("output", check.output());
+    json.put("output", Secrets.redactUrls(check.output()));
     json.put("notes", check.notes());
     json.put("changed_at", check.changedAtMillis());
     return json;

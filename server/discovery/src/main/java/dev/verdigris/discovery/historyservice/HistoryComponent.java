@@ -1,6 +1,7 @@
 package dev.verdigris.discovery.historyservice;
 
 import dev.verdigris.access.Access;
+import dev.verdigris.access.AuditEvent;
 import dev.verdigris.access.Identity;
 import dev.verdigris.access.Resource;
 import dev.verdigris.access.Role;
@@ -23,6 +24,7 @@ import dev.verdigris.node.lifecycle.NodeStoppingException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -44,6 +46,7 @@ final class HistoryComponent implements Component<HistoryConfig> {
   private final boolean isEnabled;
   private final HistoryQueue queue = new HistoryQueue(QUEUE_BYTES_MAX);
   private final HistoryWriter writer;
+  private final Runnable stopAuditing;
   private final Worker worker = new Worker("discovery-history", new BugReporter());
   private final Semaphore reads = new Semaphore(READS_QUEUED_MAX);
   private volatile @Nullable HistoryRecorder recorder;
@@ -54,6 +57,8 @@ final class HistoryComponent implements Component<HistoryConfig> {
     Path database = context.server().node().settings().storage().database();
     writer =
         new HistoryWriter(Path.of(database + "-history"), config, queue, System::currentTimeMillis);
+    stopAuditing =
+        isEnabled ? context.server().identities().audit().addListener(writer::add) : () -> {};
   }
 
   @Override
@@ -81,6 +86,7 @@ final class HistoryComponent implements Component<HistoryConfig> {
   /// Waits for the disk only here, so that it cannot delay the announcement of a restart.
   @Override
   public void close() {
+    stopAuditing.run();
     worker.close(writer::close);
   }
 
@@ -99,7 +105,7 @@ final class HistoryComponent implements Component<HistoryConfig> {
     return List.of(
         new AdminRoute<HistoryRequest>(
             HistoryRequest::fromJson,
-            (request, replies) -> replies.json(read(request.query(), _ -> true))));
+            (request, replies) -> replies.json(read(request.query(), _ -> true, _ -> true))));
   }
 
   @Override
@@ -124,7 +130,8 @@ final class HistoryComponent implements Component<HistoryConfig> {
               query,
               each ->
                   user.allows(Access.READ, Resource.SERVICE, each.service())
-                      && user.allows(Access.READ, Resource.NODE, each.node())));
+                      && user.allows(Access.READ, Resource.NODE, each.node()),
+              each -> each.isVisibleTo(user)));
     } catch (IllegalArgumentException invalid) {
       return WebResponses.error(400, String.valueOf(invalid.getMessage()));
     } catch (RegistryException | NodeStoppingException unavailable) {
@@ -132,7 +139,8 @@ final class HistoryComponent implements Component<HistoryConfig> {
     }
   }
 
-  private Map<String, Object> read(HistoryQuery query, Predicate<Subject> isVisible)
+  private Map<String, Object> read(
+      HistoryQuery query, Predicate<Subject> isVisible, Predicate<AuditEvent> isRequestVisible)
       throws RegistryException, InterruptedException {
     if (recorder == null) {
       throw unavailable(
@@ -146,17 +154,38 @@ final class HistoryComponent implements Component<HistoryConfig> {
         new FutureTask<>(
             () -> {
               reads.release();
-              return writer.read(query, isVisible);
+              Map<String, Object> json =
+                  writer.read(query, isVisible).toJson(System.currentTimeMillis());
+              List<AuditEvent> requests =
+                  query.cursor() == 0 ? writer.readRequests(query, isRequestVisible) : List.of();
+              json.put(
+                  "requests",
+                  requests.stream().limit(query.limit()).map(HistoryComponent::toJson).toList());
+              json.put("more_requests", requests.size() > query.limit());
+              return json;
             });
     worker.execute(page);
     try {
-      return page.get(READ_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-          .toJson(System.currentTimeMillis());
+      return page.get(READ_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     } catch (ExecutionException failure) {
       throw unavailable(FailureReason.of(Objects.requireNonNull(failure.getCause())));
     } catch (TimeoutException _) {
       throw unavailable("the disk has not responded for " + READ_TIMEOUT.toSeconds() + " s");
     }
+  }
+
+  private static Map<String, Object> toJson(AuditEvent request) {
+    var json = new LinkedHashMap<String, Object>();
+    json.put("time", request.atMillis());
+    json.put("user", request.user());
+    json.put("client", request.client());
+    json.put("action", request.action().label());
+    json.put("service", request.target().service());
+    json.put("node", request.target().node());
+    json.put("target", request.target().name());
+    json.put("detail", request.detail());
+    json.put("description", request.describe());
+    return json;
   }
 
   private static RegistryException unavailable(String reason) {

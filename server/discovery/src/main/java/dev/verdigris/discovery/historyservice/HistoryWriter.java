@@ -1,5 +1,6 @@
 package dev.verdigris.discovery.historyservice;
 
+import dev.verdigris.access.AuditEvent;
 import dev.verdigris.component.Component;
 import dev.verdigris.discovery.history.HistoryEntry.Gap;
 import dev.verdigris.discovery.history.HistoryFile;
@@ -20,7 +21,10 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -39,6 +43,10 @@ final class HistoryWriter implements AutoCloseable {
   private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(30);
 
   private static final Duration EXPIRY_INTERVAL = Duration.ofHours(1);
+
+  /// At this limit, further requests are only logged.
+  private static final int REQUESTS_QUEUED_MAX = 4_096;
+
   private static final System.Logger LOG = Component.logger(HistoryWriter.class);
 
   /// The changes that could not be written. Any thread may read it.
@@ -47,6 +55,7 @@ final class HistoryWriter implements AutoCloseable {
   private final Path path;
   private final HistoryConfig config;
   private final HistoryQueue queue;
+  private final BlockingQueue<AuditEvent> requests = new LinkedBlockingQueue<>(REQUESTS_QUEUED_MAX);
   private final LongSupplier unixMillis;
   private @Nullable HistoryFile file;
   private @Nullable Gap unwritten;
@@ -61,6 +70,13 @@ final class HistoryWriter implements AutoCloseable {
     this.queue = queue;
     this.unixMillis = unixMillis;
     idleSinceMillis = unixMillis.getAsLong();
+  }
+
+  /// Queues a request. Any thread may call this.
+  void add(AuditEvent request) {
+    if (!requests.offer(request)) {
+      dropped.increment();
+    }
   }
 
   void flush() {
@@ -87,6 +103,12 @@ final class HistoryWriter implements AutoCloseable {
     }
   }
 
+  /// Call this after [#read], which stores the queued requests.
+  List<AuditEvent> readRequests(HistoryQuery query, Predicate<AuditEvent> isVisible)
+      throws IOException {
+    return new RequestTable(open().connection()).read(query, isVisible);
+  }
+
   @Override
   public void close() {
     write(true);
@@ -101,8 +123,11 @@ final class HistoryWriter implements AutoCloseable {
   private void writeBatch(long startedMillis, boolean isStopping) {
     long now = unixMillis.getAsLong();
     HistoryQueue.Batch batch = queue.take();
+    var requested = new ArrayList<AuditEvent>();
+    requests.drainTo(requested);
     boolean wasPaused = now - idleSinceMillis >= PAUSE_MIN.toMillis();
     if (batch.changes().isEmpty()
+        && requested.isEmpty()
         && unwritten == null
         && !wasPaused
         && !isStopping
@@ -111,6 +136,7 @@ final class HistoryWriter implements AutoCloseable {
     }
     try {
       HistoryFile target = open();
+      var table = new RequestTable(target.connection());
       target.transact(
           () -> {
             if (!hasResumed) {
@@ -124,10 +150,12 @@ final class HistoryWriter implements AutoCloseable {
                     ? new Gap(
                         idleSinceMillis, now, "this node was paused, or its clock was set forward")
                     : null);
+            table.add(requested, config.bytesMax());
             target.extend(now, isStopping);
             target.trim(config.bytesMax());
             if (isDue(EXPIRY_INTERVAL, expiredMillis, now)) {
               expiredMillis = now;
+              table.expire(now - config.retention().toMillis());
               target.expire(now - config.retention().toMillis());
             }
           });
@@ -144,6 +172,7 @@ final class HistoryWriter implements AutoCloseable {
             Level.WARNING, "cannot write the service history file={0} reason={1}", path, reason);
       }
       dropped.add(batch.changes().size());
+      dropped.add(requested.size());
       unwritten =
           new Gap(
               Math.max(startedMillis, writtenMillis),

@@ -17,6 +17,7 @@ import dev.verdigris.discovery.model.ProbeResult;
 import dev.verdigris.discovery.model.Status;
 import dev.verdigris.discovery.registry.RegistryException;
 import dev.verdigris.discovery.registry.RegistrySettings;
+import dev.verdigris.text.Secrets;
 import java.lang.System.Logger.Level;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -207,7 +208,8 @@ final class ExternalChecks implements AutoCloseable {
     Long since = result.status() == Status.CRITICAL ? failingSince.putIfAbsent(key, now) : null;
     if (result.status() != check.status() || check.output().isEmpty()) {
       // Any writer can define the target, so its reply is not disclosed.
-      rows.updateExternalCheck(key.node(), check, result.status(), result.summary());
+      rows.updateExternalCheck(
+          key.node(), check, result.status(), Secrets.redactUrls(result.summary()));
     } else if (since != null && !deregisterAfter.isZero() && !check.serviceId().isEmpty()) {
       Duration limit = Collections.max(List.of(deregisterAfter, settings.deregisterAfterMin()));
       if (Duration.ofNanos(now - since).compareTo(limit) >= 0

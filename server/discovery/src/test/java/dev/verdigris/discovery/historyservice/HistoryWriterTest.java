@@ -2,6 +2,9 @@ package dev.verdigris.discovery.historyservice;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.verdigris.access.AuditEvent;
+import dev.verdigris.access.AuditEvent.Action;
+import dev.verdigris.access.AuditEvent.Target;
 import dev.verdigris.discovery.history.HistoryEntry;
 import dev.verdigris.discovery.history.HistoryEntry.Gap;
 import dev.verdigris.discovery.history.HistoryPage;
@@ -130,6 +133,24 @@ class HistoryWriterTest {
     assertThat(writer.read(HistoryQuery.of(""), _ -> true).beginsMillis()).isGreaterThan(START);
     writer.close();
     assertThat(Files.size(path)).isLessThan(160 << 10);
+  }
+
+  @Test
+  void requestsSurviveARestartWithinTheLimitsOnNumberAndAge() throws IOException {
+    for (int i = 0; i < 100; i++) {
+      writer.add(new AuditEvent(now, "u" + i, "::1", Action.DELETE_KEYS, Target.named("k"), ""));
+    }
+    writer.close();
+    start(path);
+
+    assertThat(writer.readRequests(HistoryQuery.of(""), _ -> true))
+        .extracting(AuditEvent::user)
+        .hasSize(64)
+        .startsWith("u99");
+    assertThat(writer.readRequests(HistoryQuery.of("web"), _ -> true)).isEmpty();
+    now += Duration.ofDays(8).toMillis();
+    writer.flush();
+    assertThat(writer.readRequests(HistoryQuery.of(""), _ -> true)).isEmpty();
   }
 
   @Test

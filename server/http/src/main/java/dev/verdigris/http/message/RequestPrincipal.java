@@ -1,5 +1,6 @@
 package dev.verdigris.http.message;
 
+import dev.verdigris.access.AuditLog;
 import dev.verdigris.access.Identity;
 import dev.verdigris.access.RefusalLog;
 import dev.verdigris.access.Role;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 ///     may be called from any thread
 /// @param refusals receives the responses with status 403
 public record RequestPrincipal(
-    Identity identity, Supplier<@Nullable Identity> current, RefusalLog refusals) {
+    Identity identity, Supplier<@Nullable Identity> current, RefusalLog refusals, AuditLog audit) {
   /// Returns the tables to which the user is limited, or null if there is no limit.
   public @Nullable TablePolicy tablePolicy() {
     return SqlAccess.tablePolicy(identity);

@@ -2,6 +2,7 @@ package dev.verdigris.http.transport;
 
 import dev.verdigris.access.Identity;
 import dev.verdigris.access.LoginGuard.Protocol;
+import dev.verdigris.component.Auditor;
 import dev.verdigris.http.message.ClientDisconnectedException;
 import dev.verdigris.http.message.RequestBody;
 import dev.verdigris.http.message.RequestHead;
@@ -104,6 +105,10 @@ public final class Exchange implements ActiveExchange {
     String user = principal().identity().name();
     return new StatementOrigin(
         source, user.equals(RequestAuthenticator.ANONYMOUS) ? "" : user, channel.remoteAddress());
+  }
+
+  public Auditor auditor() {
+    return new Auditor(principal().audit(), principal().identity().name(), clientAddress());
   }
 
   /// Records that the client has closed its sending side.

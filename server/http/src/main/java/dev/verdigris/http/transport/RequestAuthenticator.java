@@ -31,7 +31,10 @@ public final class RequestAuthenticator {
     var anyone = new Identity(ANONYMOUS, Role.ADMIN);
     this.anonymous =
         new RequestPrincipal(
-            anyone, () -> identities.requiresToken() ? null : anyone, identities.refusals());
+            anyone,
+            () -> identities.requiresToken() ? null : anyone,
+            identities.refusals(),
+            identities.audit());
   }
 
   /// Changes the endpoint name that subsequent requests must match.
@@ -76,7 +79,10 @@ public final class RequestAuthenticator {
     return login == null
         ? null
         : new RequestPrincipal(
-            login.identity(), () -> identities.revalidate(login), identities.refusals());
+            login.identity(),
+            () -> identities.revalidate(login),
+            identities.refusals(),
+            identities.audit());
   }
 
   private static boolean isVisibleAscii(String value) {

@@ -11,6 +11,7 @@ import dev.verdigris.postgres.startup.StartupHandshake.Wire;
 import dev.verdigris.store.ReaderActivity;
 import dev.verdigris.store.TablePolicy;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.concurrent.locks.ReentrantLock;
@@ -58,6 +59,10 @@ public final class BackendHandle {
 
   public int processId() {
     return processId;
+  }
+
+  public InetAddress clientAddress() {
+    return socket.getInetAddress();
   }
 
   public int secret() {

@@ -3,6 +3,7 @@ package dev.verdigris.postgres.session;
 import dev.verdigris.access.LoginGuard.Protocol;
 import dev.verdigris.access.RefusalLog;
 import dev.verdigris.access.Role;
+import dev.verdigris.component.Auditor;
 import dev.verdigris.component.sockets.FreezeDetector;
 import dev.verdigris.postgres.backend.BackendHandle;
 import dev.verdigris.postgres.backend.Interruption;
@@ -83,7 +84,13 @@ public final class Session implements SessionState {
     in.setAdmission(memory);
     reader.restrictTables(backend::tablePolicy);
     this.transaction =
-        new Transaction(services.store(), interruption, services.listener(), backend::identity);
+        new Transaction(
+            services.store(),
+            interruption,
+            services.listener(),
+            backend::identity,
+            new Auditor(
+                services.identities().audit(), backend.identity().name(), backend.clientAddress()));
     this.refusals = services.identities().refusals();
     this.variables =
         new Variables(

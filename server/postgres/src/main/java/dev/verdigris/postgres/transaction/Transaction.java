@@ -1,6 +1,7 @@
 package dev.verdigris.postgres.transaction;
 
 import dev.verdigris.access.Identity;
+import dev.verdigris.component.Auditor;
 import dev.verdigris.component.SqlAccess;
 import dev.verdigris.postgres.backend.Interruption;
 import dev.verdigris.postgres.error.PgException;
@@ -44,6 +45,7 @@ public final class Transaction {
 
   private final ClientSql store;
   private final Supplier<Identity> user;
+  private final Auditor auditor;
   private final Interruption interruption;
   private final SessionListener listener;
   private Consumer<@Nullable Commit> afterCommit = _ -> {};
@@ -62,7 +64,9 @@ public final class Transaction {
       ClientSql store,
       Interruption interruption,
       SessionListener listener,
-      Supplier<Identity> user) {
+      Supplier<Identity> user,
+      Auditor auditor) {
+    this.auditor = auditor;
     this.user = user;
     this.store = store;
     this.interruption = interruption;
@@ -123,7 +127,7 @@ public final class Transaction {
     }
     var step =
         new RestrictedStep<T>(
-            unrestricted, user.get(), needsReplicas.getAsBoolean(), ignoresForeignKeys);
+            unrestricted, user.get(), auditor, needsReplicas.getAsBoolean(), ignoresForeignKeys);
     if (isOnlyStatement && state == State.NONE) {
       return writeAutocommit(step);
     }
@@ -321,12 +325,14 @@ public final class Transaction {
   private record RestrictedStep<T extends @Nullable Object>(
       InteractiveTransaction.Step<T> step,
       Identity user,
+      Auditor auditor,
       boolean needsReplicas,
       boolean ignoresForeignKeys)
       implements InteractiveTransaction.Step<T> {
     @Override
     public T run(LocalSession session) {
       SqlAccess.restrict(session, user);
+      auditor.watch(session);
       session.requireReplicatedTables(needsReplicas);
       if (ignoresForeignKeys) {
         session.disableForeignKeys();

@@ -195,7 +195,7 @@ record KvEndpoints(KvStore kv, CatalogReader reader) {
         puts.add(put);
       }
     }
-    kv.apply(changes);
+    kv.apply(changes, request.caller().auditor()::watch);
     return Response.json(
         out -> {
           out.writeStartObject().writeArrayPropertyStart("Results");
@@ -213,7 +213,7 @@ record KvEndpoints(KvStore kv, CatalogReader reader) {
     rejectConditions(request, "cas");
     KeyRange range = range(request, request.flag("recurse"));
     requireWritable(request, range);
-    return write(() -> kv.delete(range));
+    return write(() -> kv.delete(range, request.caller().auditor()::watch));
   }
 
   private static void rejectConditions(Request request, String... names) {

@@ -14,6 +14,7 @@ import dev.verdigris.discovery.definition.CheckDefinition;
 import dev.verdigris.discovery.definition.Definitions;
 import dev.verdigris.discovery.definition.InvalidDefinitionException;
 import dev.verdigris.discovery.definition.ServiceDefinition;
+import dev.verdigris.discovery.frontend.AuditedRegistry;
 import dev.verdigris.discovery.model.NodeLiveness;
 import dev.verdigris.discovery.model.NodeView;
 import dev.verdigris.discovery.model.Service;
@@ -60,9 +61,13 @@ record RegistrationEndpoints(
         Route.put("catalog/deregister", this::deregisterAnywhere));
   }
 
+  private AuditedRegistry audited(Request request) {
+    return new AuditedRegistry(registry, catalog, request.caller().auditor());
+  }
+
   private Reply leave(Request request) {
     request.caller().require(Access.WRITE, Resource.AGENT, catalog.localNode().name());
-    return agentWrite(registry::leave);
+    return agentWrite(audited(request)::leave);
   }
 
   /// Runs a decision about an instance together with the write that it allows.
@@ -97,28 +102,33 @@ record RegistrationEndpoints(
               definition.service().id(),
               () -> {
                 guard.registerService(request.caller(), definition);
-                registry.register(definition, replaceChecks);
+                audited(request)
+                    .register(
+                        catalog.localNode(),
+                        List.of(definition.service()),
+                        () -> registry.register(definition, replaceChecks));
               });
         });
   }
 
   private Reply deregisterService(Request request) {
     String id = request.argument("a service ID");
-    return changeInstance(request, id, () -> registry.deregister(catalog.localNode().name(), id));
+    return changeInstance(
+        request, id, () -> audited(request).deregister(catalog.localNode().name(), id));
   }
 
   private Reply serviceMaintenance(Request request) {
     String id = request.argument("a service ID");
     boolean enable = isEnabling(request);
     String reason = request.text("reason");
-    return changeInstance(request, id, () -> registry.setServiceMaintenance(id, enable, reason));
+    return changeInstance(request, id, () -> audited(request).setMaintenance(id, enable, reason));
   }
 
   private Reply nodeMaintenance(Request request) {
     boolean enable = isEnabling(request);
     String reason = request.text("reason");
     guard.changeLocal(request.caller(), "");
-    return agentWrite(() -> registry.setNodeMaintenance(enable, reason));
+    return agentWrite(() -> audited(request).setMaintenance("", enable, reason));
   }
 
   private static boolean isEnabling(Request request) {
@@ -138,6 +148,7 @@ record RegistrationEndpoints(
               () -> {
                 guard.registerCheck(request.caller(), check);
                 registry.registerCheck(check);
+                audited(request).recordCheck(check);
               });
         });
   }
@@ -147,7 +158,7 @@ record RegistrationEndpoints(
     return agentWrite(
         () -> {
           guard.changeCheck(request.caller(), id);
-          registry.deregisterCheck(id);
+          audited(request).deregisterCheck(id);
         });
   }
 
@@ -200,7 +211,13 @@ record RegistrationEndpoints(
               entry.node().name() + "/" + (service == null ? "" : service.id()),
               () -> {
                 guard.registerExternal(request.caller(), entry);
-                registry.registerExternal(entry.node(), entry.keepNode(), service, entry.checks());
+                audited(request)
+                    .register(
+                        entry.node(),
+                        service == null ? List.of() : List.of(service),
+                        () ->
+                            registry.registerExternal(
+                                entry.node(), entry.keepNode(), service, entry.checks()));
               });
         });
   }
@@ -224,11 +241,11 @@ record RegistrationEndpoints(
           }
           try {
             if (!target.serviceId().isEmpty()) {
-              registry.deregister(node.name(), target.serviceId());
+              audited(request).deregister(node.name(), target.serviceId());
             } else if (!target.checkId().isEmpty()) {
-              registry.deregisterExternalCheck(node.name(), target.checkId());
+              audited(request).deregisterExternalCheck(node.name(), target.checkId());
             } else {
-              registry.deregisterNode(node.name());
+              audited(request).deregisterNode(node.name());
             }
           } catch (RegistryException rejected) {
             if (rejected.reason() != RegistryException.Reason.NOT_FOUND) {
@@ -252,7 +269,7 @@ record RegistrationEndpoints(
             if (prune) {
               agent.removeMember(node.name());
             }
-            registry.deregisterNode(node.name());
+            audited(request).deregisterNode(node.name());
           }
         });
   }

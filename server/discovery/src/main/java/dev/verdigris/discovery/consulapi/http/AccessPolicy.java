@@ -10,6 +10,7 @@ import dev.verdigris.access.Resource;
 import dev.verdigris.access.Role;
 import dev.verdigris.access.TokenHash;
 import dev.verdigris.access.User;
+import dev.verdigris.component.Auditor;
 import dev.verdigris.discovery.consulapi.http.Route.Permission;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
@@ -94,7 +95,7 @@ public final class AccessPolicy {
   Caller authorize(Client client, Route route) {
     Permission permission = route.permission();
     if (permission == Permission.NONE) {
-      return new Caller(NO_PERMISSIONS, identities.refusals());
+      return callerOf(NO_PERMISSIONS, client);
     }
     // A browser sends Origin with every PUT and DELETE, even to what it considers the same origin.
     if (client.hasOrigin() && permission != Permission.READ) {
@@ -102,10 +103,8 @@ public final class AccessPolicy {
     }
     // Like Consul without ACLs, a node without tokens accepts clients that still send one.
     boolean isAnonymous = client.token().isEmpty() || !identities.requiresToken();
-    var caller =
-        new Caller(
-            isAnonymous ? admitAnonymous(client, permission) : logIn(client),
-            identities.refusals());
+    Caller caller =
+        callerOf(isAnonymous ? admitAnonymous(client, permission) : logIn(client), client);
     if (permission == Permission.ADMIN && !caller.user().hasRole(Role.ADMIN)) {
       throw caller.refuse("the user " + caller.user().name() + " needs the role admin");
     }
@@ -121,6 +120,13 @@ public final class AccessPolicy {
       }
     }
     return caller;
+  }
+
+  private Caller callerOf(Identity user, Client client) {
+    return new Caller(
+        user,
+        identities.refusals(),
+        new Auditor(identities.audit(), user.name(), client.address()));
   }
 
   private Identity logIn(Client client) {

@@ -5,10 +5,11 @@ import dev.verdigris.access.Identity;
 import dev.verdigris.access.LoginGuard.Protocol;
 import dev.verdigris.access.RefusalLog;
 import dev.verdigris.access.Resource;
+import dev.verdigris.component.Auditor;
 
 /// The user behind a request. A route's [permission][Route.Permission] admits every user who has a
 /// policy, so its handler must ask about each service, node or key that it reads or writes.
-public record Caller(Identity user, RefusalLog refusals) {
+public record Caller(Identity user, RefusalLog refusals, Auditor auditor) {
   public boolean hasPolicy() {
     return user.policy() != null;
   }

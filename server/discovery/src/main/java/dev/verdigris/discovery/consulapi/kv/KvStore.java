@@ -8,6 +8,7 @@ import dev.verdigris.net.FailureReason;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.ClientSql;
 import dev.verdigris.store.Deadline;
+import dev.verdigris.store.LocalSession;
 import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -175,20 +176,23 @@ public final class KvStore implements AutoCloseable {
   /// Stores a value. When this returns, the write is durable and reads on this node show it. An
   /// unchanged value is written too, because it must win over an earlier write on another node.
   public void put(String key, byte[] value, long flags) {
-    apply(List.of(new KvChange.Put(key, value, flags)));
+    apply(List.of(new KvChange.Put(key, value, flags)), _ -> {});
   }
 
   /// Deletes one key, or the keys with a prefix that this node has. A single key gets a tombstone
   /// even if it is absent, because an earlier put may still be on its way.
-  public void delete(KeyRange range) {
-    apply(List.of(new KvChange.Delete(range)));
+  public void delete(KeyRange range, Consumer<LocalSession> setUp) {
+    apply(List.of(new KvChange.Delete(range)), setUp);
   }
 
   /// Applies changes in order, in one transaction, each like [#put] or [#delete].
-  public void apply(List<KvChange> changes) {
+  ///
+  /// @param setUp receives the transaction before its first write
+  public void apply(List<KvChange> changes, Consumer<LocalSession> setUp) {
     store.transact(
         Deadline.after(TIMEOUT),
         session -> {
+          setUp.accept(session);
           changes.forEach(each -> write(session::prepare, each));
           return true;
         });

@@ -92,7 +92,7 @@ class KvStoreTest {
   @Test
   void deleteOfAnAbsentKeyLeavesATombstoneWithItsTime() {
     long seconds = System.currentTimeMillis() / 1_000;
-    kv.delete(KEY);
+    kv.delete(KEY, _ -> {});
     assertThat(causalLength()).isEven().isGreaterThanOrEqualTo(seconds << 21);
     assertThat(kv.size()).isZero();
   }
