@@ -29,6 +29,7 @@ pytestmark = pytest.mark.verdigris_only
 
 SEED = int(os.getenv("VERDIGRIS_DISCOVERY_SEED", "1"))
 QUERIES = 500
+CLIENTS = 8
 UDP_BYTES_MAX = 1400
 RESERVED_FLAG = 0x40
 
@@ -123,6 +124,14 @@ def exchange(port: int, query: dns.message.Message, transport: str) -> bytes:
             return stream.read(int.from_bytes(stream.read(2)))
 
 
+def exchange_all(port: int, queries: list[dns.message.Message], transport: str) -> Iterator[bytes]:
+    """Sends one batch at a time, so that a wrong response ends the case early."""
+    with ThreadPoolExecutor(CLIENTS) as clients:
+        for start in range(0, len(queries), CLIENTS):
+            batch = queries[start : start + CLIENTS]
+            yield from clients.map(lambda each: exchange(port, each, transport), batch)
+
+
 def parse(response: bytes) -> dns.message.Message:
     return dns.message.from_wire(response)
 
@@ -145,8 +154,7 @@ def test_forwarded_response_equals_the_direct_one(
     queries = [generate(random, has_edns) for _ in range(QUERIES)]
     # Concurrent queries for one name must not get each other's responses.
     queries.sort(key=lambda each: each.question[0].name)
-    with ThreadPoolExecutor(8) as clients:
-        responses = list(clients.map(lambda each: exchange(ports.node, each, transport), queries))
+    responses = exchange_all(ports.node, queries, transport)
 
     compared = []
     for query, forwarded in zip(queries, responses, strict=True):
