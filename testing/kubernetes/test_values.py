@@ -58,6 +58,18 @@ def test_upgrade_restarts_the_pods_only_for_settings_that_may_need_it(api: ApiSe
     assert "cannot change" in api.try_run(*upgrade, "--set", "ports.gossip=9000").stderr
 
 
+def test_service_finds_its_ports_after_a_client_side_upgrade(api: ApiServer) -> None:
+    """Helm 3 always patches on the client, and Helm 4 for the releases that Helm 3 installed."""
+    for dns, consul in (8600, 8500), (8601, 8501), (8601, 8500), (8600, 8500):
+        values = f"--set=ports.dns={dns},ports.consulApi={consul}"
+        api.run("helm", "upgrade", "-i", "moved", CHART, IMAGE, "--server-side=false", values)
+
+        [container] = api.get("daemonset", "moved-agent")["spec"]["template"]["spec"]["containers"]
+        numbers = {(p["name"], p["protocol"]): p["containerPort"] for p in container["ports"]}
+        served = api.get("service", "moved")["spec"]["ports"]
+        assert [numbers.get((p["targetPort"], p["protocol"])) for p in served] == [dns, dns, consul]
+
+
 def test_pods_require_an_architecture_of_the_image(api: ApiServer) -> None:
     api.run("helm", "install", "arm", CHART, IMAGE, "--set=architectures={arm64}")
     for workload in api.get("statefulset", "arm-signer"), api.get("daemonset", "arm-agent"):

@@ -61,7 +61,9 @@ spec:
           env: {{- include "verdigris.env" $workload | nindent 12 }}
           volumeMounts: {{- include "verdigris.mounts" $workload | nindent 12 }}
       containers:
-        - name: verdigris
+        # A client-side upgrade merges ports by number, and would drop dns-tcp (kubernetes#39188).
+        # With the port in its name, the container is replaced as a whole.
+        - name: verdigris{{ if ne (int .Values.ports.dns) 8600 }}-{{ .Values.ports.dns }}{{ end }}
           {{- include "verdigris.container" $workload | nindent 10 }}
           command: [verdigris, agent]
           env:
