@@ -40,7 +40,8 @@ final class ErrorReporter {
         word == null
             ? String.valueOf(failure.getMessage())
             : "Unknown command '" + command.getCommandSpec().qualifiedName() + " " + word + "'");
-    if (!UnmatchedArgumentException.printSuggestions(failure, err)) {
+    HyphenatedText.advice(failure, arguments).ifPresent(err::println);
+if (!UnmatchedArgumentException.printSuggestions(failure, err)) {
       err.println("Try '" + command.getCommandSpec().qualifiedName() + " --help'.");
     }
     err.flush();
@@ -50,7 +51,7 @@ final class ErrorReporter {
   /// @return the unknown command name, or null if the error has a different cause
   private static @Nullable String unknownCommand(ParameterException failure) {
     if (!(failure instanceof UnmatchedArgumentException unmatched)
-        || failure.getCommandLine().getSubcommands().isEmpty()) {
+        || unmatched.getUnmatched().isEmpty() || failure.getCommandLine().getSubcommands().isEmpty()) {
       return null;
     }
     String first = unmatched.getUnmatched().getFirst();

@@ -1,5 +1,6 @@
 package dev.verdigris.cli;
 
+import picocli.CommandLine.ParseResult;
 import dev.verdigris.cli.agent.LibraryPreloader;
 import dev.verdigris.cli.agent.NodeLauncher;
 import dev.verdigris.cli.support.ApiAddress;
@@ -145,11 +146,17 @@ public final class Main extends CommandGroup implements GlobalOptions {
         .setExpandAtFiles(false) // `--param @name` is a literal value
         .setUsageHelpAutoWidth(true)
         .setCaseInsensitiveEnumValuesAllowed(true)
-        .setParameterExceptionHandler(ErrorReporter::reportUsageError)
+        .setExecutionStrategy(Main::execute)
+.setParameterExceptionHandler(ErrorReporter::reportUsageError)
         .setExecutionExceptionHandler(ErrorReporter::reportFailure);
   }
 
-  @Override
+  private static int execute(ParseResult parsed) {
+HyphenatedText.rejectAccidentalHelp(parsed);
+return new CommandLine.RunLast().execute(parsed);
+}
+
+@Override
   public Target target() {
     Path file = gateway ? gatewayConfig(config) : config;
     return new Target(CliEnvironment.current(), file, apiAddress, databasePath, adminPath);

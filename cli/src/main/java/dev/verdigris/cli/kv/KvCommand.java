@@ -1,5 +1,7 @@
 package dev.verdigris.cli.kv;
 
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import dev.verdigris.cli.sql.TerminalText;
 import dev.verdigris.cli.support.CommandFailedException;
 import dev.verdigris.cli.support.CommandGroup;
@@ -46,14 +48,12 @@ public final class KvCommand extends CommandGroup {
     }
   }
 
-  @Command(name = "put", description = "Set the value of a key.")
+  @Command(name = "put", preprocessor = PutArguments.class, description = "Set the value of a key.")
   void put(
       @Parameters(index = "0", paramLabel = "KEY", description = "The key.") String key,
       @Parameters(
               index = "1",
-              paramLabel = "VALUE",
-              description = "The value, @FILE for the content of a file, or - for standard input.")
-          String value,
+              paramLabel = "VALUE", arity = "0..1", description = "The value, @FILE for the content of a file, or - for standard input. A key that ends in / needs none.") @Nullable String given,
       @Option(names = "--base64", description = "Decode the value from Base64.") boolean isBase64,
       @Option(
               names = "--flags",
@@ -62,7 +62,11 @@ public final class KvCommand extends CommandGroup {
               description = "Unsigned integer to store with the value (default: 0).")
           String flags)
       throws IOException {
-    byte[] bytes =
+    if (given == null && !KvEntry.isFolder(key)) {
+throw usageError("put", "The value is missing; only a key that ends in / needs none. If the value looks like an option, put `--` in front of it");
+}
+String value = Objects.requireNonNullElse(given, "");
+byte[] bytes =
         value.equals("-") || value.startsWith("@")
             ? read(value)
             : value.getBytes(StandardCharsets.UTF_8);

@@ -13,7 +13,10 @@ record KvEntry(String key, byte[] value, long flags) {
     return key.startsWith("/") ? key.substring(1) : key;
   }
 
-  /// Returns why the Consul API would reject the entry, or null.
+  /// Returns whether a key only groups others, and so needs no value.
+static boolean isFolder(String key) { return key.endsWith("/"); }
+
+/// Returns why the Consul API would reject the entry, or null.
   @Nullable String problem() {
     if (key.isEmpty()) {
       return "the key is empty";

@@ -1,5 +1,6 @@
 package dev.verdigris.cli.load;
 
+import dev.verdigris.json.JsonTrees;
 import dev.verdigris.cli.load.InputRecord.Blank;
 import dev.verdigris.cli.load.InputRecord.Json;
 import java.io.Reader;
@@ -82,12 +83,7 @@ final class JsonRecords implements RecordReader {
       var at = malformed.getLocation() == null ? json.currentLocation() : malformed.getLocation();
       // Remove references to the parser's settings, which mean nothing to users.
       String detail =
-          malformed
-              .getOriginalMessage()
-              .replaceFirst(
-                  "(?s)(: enable `| \\((start marker|for \\w+ starting|not recog|consider)|, from"
-                      + " `).*",
-                  "");
+          JsonTrees.reasonOf(malformed);
       throw LoadException.inLine(
           at.getLineNr(),
           "invalid JSON at character "

@@ -1,5 +1,6 @@
 package dev.verdigris.cli.security;
 
+import dev.verdigris.json.JsonTrees;
 import dev.verdigris.access.Policy;
 import dev.verdigris.access.PolicyDocument;
 import dev.verdigris.cli.support.CommandFailedException;
@@ -85,7 +86,7 @@ public final class PolicyFiles {
       in.skipChildren();
     } catch (JacksonException repeated) {
       throw new IllegalArgumentException(
-          repeated.getOriginalMessage() + "; merge the two objects", repeated);
+          JsonTrees.reasonOf(repeated) + "; merge the two objects", repeated);
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.verdigris.cli.kv;
 
+import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.cli.Cli;
@@ -101,7 +102,32 @@ class KvCommandTest {
     assertThat(run(0, "list l", "")).isEmpty();
   }
 
-  private static String run(int exitCode, String line, String input) {
+  @ParameterizedTest
+@ValueSource(strings = {"-h db -p 1", "-Xmx1g", "-cp lib", "-Version", "--port=1", "---\na: 1"})
+void putStoresAValueThatStartsWithAHyphen(String value) {
+assertThat(new Cli().execute(node.arguments("kv", "put", "h", value, "--flags", "7"))).isZero();
+assertThat(run(0, "get h", "")).isEqualTo(value + "\n");
+assertThat(run(0, "export h", "")).contains("\"flags\": 7");
+}
+
+@ParameterizedTest
+@ValueSource(strings = {"-h", "--help", "--version", "--base64", "--flags=1"})
+void valueThatIsAnOptionNeedsTheSeparator(String value) {
+assertThat(run(2, "put option " + value, "")).contains("`--`");
+run(0, "put option -- " + value, "");
+assertThat(run(0, "get option", "")).isEqualTo(value + "\n");
+}
+
+@Test
+void onlyAFolderKeyNeedsNoValue() {
+run(0, "put f/typed/", "");
+run(0, "import -", "[{\"key\": \"f/imported/\"}]");
+assertThat(run(2, "put f/file", "")).contains("The value is missing");
+run(2, "put f/typo --base46 AP8=", "");
+assertThat(run(0, "list f/", "")).isEqualTo("f/imported/\nf/typed/\n");
+}
+
+private static String run(int exitCode, String line, String input) {
     var cli = new Cli();
     int result =
         cli.executeWithInput(

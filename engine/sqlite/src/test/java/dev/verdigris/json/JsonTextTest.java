@@ -1,5 +1,7 @@
 package dev.verdigris.json;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
@@ -65,4 +67,10 @@ class JsonTextTest {
         .isThrownBy(() -> JsonText.parse(longest + "1"))
         .withMessageEndingWith("length (1001) exceeds the maximum allowed (1000)");
   }
+
+@ParameterizedTest
+@ValueSource(strings = {"NaN", "-Infinity", "+1", "0x1f", "// a", "# a", "[\u001e]", "[1", "[1}"})
+void errorNamesNoSettingOfTheParser(String text) {
+assertThatThrownBy(() -> JsonText.parse(text)).hasMessageStartingWith("malformed JSON").message().doesNotContain("Feature", "`", "enabl");
+}
 }

@@ -18,7 +18,7 @@ final class Json {
     try {
       return JsonTrees.parseFirst(json);
     } catch (JacksonException malformed) {
-      throw new IOException("not JSON: " + malformed.getOriginalMessage(), malformed);
+      throw new IOException("not JSON: " + JsonTrees.reasonOf(malformed), malformed);
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.verdigris.script;
 
+import dev.verdigris.json.JsonTrees;
 import java.util.ArrayList;
 import java.util.TreeMap;
 import tools.jackson.core.JacksonException;
@@ -26,7 +27,7 @@ final class JsonValues {
       }
       return value;
     } catch (JacksonException invalid) {
-      throw call.failure("parse_json: " + invalid.getOriginalMessage());
+      throw call.failure("parse_json: " + JsonTrees.reasonOf(invalid));
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.verdigris.http.statement;
 
+import dev.verdigris.json.JsonTrees;
 import dev.verdigris.http.message.HttpStatusException;
 import dev.verdigris.http.message.QueryString;
 import dev.verdigris.http.message.RequestBody;
@@ -166,11 +167,7 @@ public final class StatementReader implements AutoCloseable {
     var at = malformed.getLocation();
     String location =
         at == null ? "" : " at line " + at.getLineNr() + " column " + at.getColumnNr();
-    // Remove references to the parser's settings, which mean nothing to clients.
-    String message =
-        malformed
-            .getOriginalMessage()
-            .replaceFirst(" \\(start marker at .*|, from `StreamReadConstraints[^`]*`", "");
+    String message = JsonTrees.reasonOf(malformed);
     return HttpStatusException.text(
         400, "Failed to parse the request body as JSON: " + message + location);
   }
