@@ -1,5 +1,6 @@
 package dev.verdigris.cli;
 
+import dev.verdigris.cli.admin.MembersCommand;
 import dev.verdigris.cli.admin.ActorCommand;
 import dev.verdigris.cli.admin.BridgeCommand;
 import dev.verdigris.cli.admin.ClusterCommand;
@@ -93,7 +94,8 @@ final class Commands {
           new Group(
               "Monitor and diagnose",
               List.of(
-                  Map.entry("status", StatusCommand.class),
+                  Map.entry("members", MembersCommand.class),
+Map.entry("status", StatusCommand.class),
                   Map.entry("health", HealthCommand.class),
                   Map.entry("doctor", DoctorCommand.class),
                   Map.entry("console", ConsoleCommand.class),

@@ -88,7 +88,8 @@ final class Examples {
           Map.entry(
               "join-token",
               List.of("verdigris join-token create --uses 1", "verdigris join-token list")),
-          Map.entry("node", List.of("verdigris node list", "verdigris node revoke web-3")),
+          Map.entry("members", List.of("verdigris members", "verdigris members --problems", "verdigris members web- --state down,left --json")),
+Map.entry("node", List.of("verdigris node list", "verdigris node revoke web-3")),
           Map.entry(
               "ca",
               List.of("verdigris ca status", "verdigris ca rotate --ca-key /media/key/ca.key")),

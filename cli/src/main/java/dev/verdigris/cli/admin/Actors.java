@@ -31,7 +31,7 @@ final class Actors {
     throw new CommandFailedException(
         "'"
             + name
-            + "' is not an actor ID or a node name; `verdigris cluster membership-states` lists"
+            + "' is not an actor ID or a node name; `verdigris members` lists"
             + " the members");
   }
 }

@@ -1,5 +1,8 @@
 package dev.verdigris.cli.admin;
 
+import picocli.CommandLine.Mixin;
+import dev.verdigris.cli.support.ListFormat;
+import dev.verdigris.cli.support.ListColumn;
 import dev.verdigris.admin.JsonFields;
 import dev.verdigris.bridge.BridgeRequest;
 import dev.verdigris.cli.output.PrettyJson;
@@ -36,8 +39,10 @@ public final class BridgeCommand extends CommandGroup {
   }
 
   @Command(name = "held", description = "List the changes that a bridge holds back.")
-  void held(@Parameters(paramLabel = "NAME", description = "The bridge.") String name) {
-    ask(new BridgeRequest("held", name)).forEach(each -> printLine(JsonTree.toText(each)));
+  void held(@Parameters(paramLabel = "NAME", description = "The bridge.") String name, @Mixin ListFormat format) {
+List<@Nullable Object> changes = ask(new BridgeRequest("held", name));
+if (format.isTable()) { printList(ListColumn.fields("change", "row"), changes, "the bridge holds no change back"); }
+else { changes.forEach(each -> printLine(JsonTree.toText(each))); }
   }
 
   @Command(name = "release", description = "Apply the changes that a bridge holds back.")

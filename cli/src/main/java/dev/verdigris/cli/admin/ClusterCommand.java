@@ -1,5 +1,8 @@
 package dev.verdigris.cli.admin;
 
+import picocli.CommandLine.Mixin;
+import dev.verdigris.cli.support.ListFormat;
+import dev.verdigris.cli.support.ListColumn;
 import dev.verdigris.admin.AdminCommand;
 import dev.verdigris.admin.BasicCommand;
 import dev.verdigris.admin.JsonFields;
@@ -27,11 +30,10 @@ public final class ClusterCommand extends CommandGroup {
   @Command(
       name = "members",
       description = "List the other nodes that are up, with their names and releases.")
-  void members(
-      @Option(names = "--table", description = "Print a table instead of JSON.") boolean isTable) {
-    if (isTable) {
-      List<Map<?, ?>> members = new ArrayList<>(JsonFields.objects(ask(BasicCommand.MEMBERS)));
-      members.sort(Comparator.comparing(each -> JsonFields.text(each, "name")));
+  void members(@Mixin ListFormat format) {
+boolean hasMembers;
+if (format.isTable()) {
+List<Map<?, ?>> members = byName(ask(BasicCommand.MEMBERS));
       printTable(
           List.of("name", "release", "address", "actor"),
           members,
@@ -41,20 +43,22 @@ public final class ClusterCommand extends CommandGroup {
                   JsonFields.text(each, "release"),
                   JsonFields.at(each, "state", "addr"),
                   each.get("id")));
-      return;
-    }
-    sendAndPrintList(
-        BasicCommand.MEMBERS,
-        "no other node is up; if you expected one, run `verdigris doctor` to find out why it is"
-            + " unreachable");
-  }
+      hasMembers = !members.isEmpty();
+} else { hasMembers = send(BasicCommand.MEMBERS); }
+if (!hasMembers) { printHint("verdigris: no other node is up; if you expected one, run `verdigris doctor` to find out why it is unreachable"); }
+}
+
+private static List<Map<?, ?>> byName(List<@Nullable Object> members) {
+return JsonFields.objects(members).stream().sorted(Comparator.comparing(each -> JsonFields.text(each, "name"))).toList();
+}
 
   @Command(
       name = "membership-states",
       description = "List all known nodes, including those that are down.")
-  void membershipStates() {
-    send(BasicCommand.MEMBERSHIP_STATES);
-  }
+  void membershipStates(@Mixin ListFormat format) {
+if (!format.isTable()) { send(BasicCommand.MEMBERSHIP_STATES); return; }
+printList(List.of(ListColumn.at("name", "name"), ListColumn.at("address", "id", "addr"), ListColumn.at("state", "state"), ListColumn.at("actor", "id", "id")), byName(ask(BasicCommand.MEMBERSHIP_STATES)), "this node knows no other node");
+}
 
   @Command(
       name = "lag",
@@ -62,9 +66,10 @@ public final class ClusterCommand extends CommandGroup {
         "Show the replication lag of this node, then that of each member as of the last sync with"
             + " it."
       })
-  void lag() {
-    send(BasicCommand.CLUSTER_LAG);
-  }
+  void lag(@Mixin ListFormat format) {
+List<ListColumn> columns = List.of(new ListColumn("name", row -> row.containsKey("id") ? row.get("name") : "(this node)"), ListColumn.at("address", "addr"), ListColumn.at("versions", "versions"), ListColumn.at("seconds", "seconds"), ListColumn.at("reported_seconds_ago", "told_seconds_ago"));
+sendAndPrintList(BasicCommand.CLUSTER_LAG, format, columns, "the node reports no lag");
+}
 
   @Command(name = "rejoin", description = "Rejoin the cluster with a new membership identity.")
   void rejoin() {

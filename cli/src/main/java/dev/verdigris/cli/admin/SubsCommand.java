@@ -1,5 +1,8 @@
 package dev.verdigris.cli.admin;
 
+import picocli.CommandLine.Mixin;
+import dev.verdigris.cli.support.ListFormat;
+import dev.verdigris.cli.support.ListColumn;
 import dev.verdigris.admin.AdminCommand;
 import dev.verdigris.admin.BasicCommand;
 import dev.verdigris.cli.support.CommandGroup;
@@ -13,9 +16,9 @@ public final class SubsCommand extends CommandGroup {
   SubsCommand() {}
 
   @Command(name = "list", description = "List the live queries and their cost.")
-  void list() {
-    send(BasicCommand.LIST_LIVE_QUERIES);
-  }
+  void list(@Mixin ListFormat format) {
+sendAndPrintList(BasicCommand.LIST_LIVE_QUERIES, format, ListColumn.fields("hash", "rows", "followers", "strategy", "ms_per_sec_cost", "sql"), "the node has no live query");
+}
 
   @Command(name = "info", description = "Show the details of one live query.")
   void info(

@@ -1,5 +1,9 @@
 package dev.verdigris.cli.admin;
 
+import picocli.CommandLine.Mixin;
+import java.util.List;
+import dev.verdigris.cli.support.ListFormat;
+import dev.verdigris.cli.support.ListColumn;
 import dev.verdigris.admin.AdminCommand;
 import dev.verdigris.admin.BasicCommand;
 import dev.verdigris.cli.support.CommandGroup;
@@ -26,9 +30,10 @@ public final class SyncCommand extends CommandGroup {
       description = {
         "Show how many known versions the node is missing and for how long, in total and per actor."
       })
-  void lag() {
-    send(BasicCommand.SYNC_LAG);
-  }
+  void lag(@Mixin ListFormat format) {
+List<ListColumn> columns = List.of(new ListColumn("name", row -> row.containsKey("actor_id") ? row.get("name") : "(total)"), ListColumn.at("actor", "actor_id"), ListColumn.at("versions", "versions"), ListColumn.at("seconds", "seconds"));
+sendAndPrintList(BasicCommand.SYNC_LAG, format, columns, "the node reports no lag");
+}
 
   @Command(
       name = "check-bookie-consistency",

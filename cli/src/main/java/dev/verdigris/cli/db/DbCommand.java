@@ -1,5 +1,12 @@
 package dev.verdigris.cli.db;
 
+import dev.verdigris.cli.support.ListFormat;
+import picocli.CommandLine.Mixin;
+import java.util.stream.Collectors;
+import java.util.Map;
+import java.util.stream.Stream;
+import java.util.ArrayList;
+import dev.verdigris.cli.support.ListColumn;
 import dev.verdigris.admin.BasicCommand;
 import dev.verdigris.cli.support.CommandGroup;
 import picocli.CommandLine.Command;
@@ -35,9 +42,16 @@ public final class DbCommand extends CommandGroup {
       description =
           "List the rows that violate a schema constraint, and the writes that were discarded,"
               + " because of concurrent writes on several nodes.")
-  void conflicts() {
-    send(BasicCommand.CONFLICTS);
-  }
+  void conflicts(@Mixin ListFormat format) {
+var columns = new ArrayList<>(ListColumn.fields("since", "kind", "table_name", "key", "columns", "value"));
+columns.add(new ListColumn("cause", DbCommand::causeOf));
+sendAndPrintList(BasicCommand.CONFLICTS, format, columns, "no row is in conflict, and no write was discarded");
+}
+
+/// Returns what has discarded a write, or the other row of a conflict.
+private static String causeOf(Map<?, ?> conflict) {
+return Stream.of("cause", "winner_value", "other_table", "other_key").flatMap(field -> Stream.ofNullable(conflict.get(field))).map(String::valueOf).collect(Collectors.joining(": "));
+}
 
   @Command(
       name = "digest",

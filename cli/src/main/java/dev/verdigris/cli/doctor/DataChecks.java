@@ -108,14 +108,7 @@ public final class DataChecks {
                   : "close programs that have the database file open, then run `verdigris db"
                       + " checkpoint`"));
     }
-    if (store.number("readers_ended") > 0) {
-      findings.add(
-          Finding.notice(
-              store.number("readers_ended")
-                  + " queries were cancelled because they prevented a checkpoint of the write-ahead"
-                  + " log",
-              "read large results in pages, or raise perf.wal_threshold_mb"));
-    }
+    
   }
 
   private void checkSchema(AdminResponse schema) {

@@ -1,5 +1,6 @@
 package dev.verdigris.cli.doctor;
 
+import dev.verdigris.cli.support.Hosts;
 import dev.verdigris.admin.AdminRequest;
 import dev.verdigris.admin.BasicCommand;
 import dev.verdigris.admin.StatementsRequest;
@@ -155,7 +156,8 @@ public final class DoctorCommand extends CliCommand implements Callable<Integer>
         return false;
       }
       AdminResponse stats = send(admin, BasicCommand.STATS).getFirst();
-      checkPeers(admin, stats);
+      checkPeers(admin, stats, new HostNames(Hosts.ifAvailable(target)));
+findings.addAll(RecentChecks.examine(stats));
       AdminResponse queries = send(admin, BasicCommand.LIST_LIVE_QUERIES).getFirst();
       AdminResponse schema = send(admin, BasicCommand.SCHEMA_STATE).getFirst();
       findings.addAll(DataChecks.examine(stats.at("store"), schema, queries.list()));
@@ -191,7 +193,7 @@ public final class DoctorCommand extends CliCommand implements Callable<Integer>
     }
   }
 
-  private void checkPeers(AdminClient admin, AdminResponse stats) {
+  private void checkPeers(AdminClient admin, AdminResponse stats, HostNames names) {
     List<AdminResponse> unreached = send(admin, BasicCommand.UNREACHABLE_PEERS);
     List<AdminResponse> certified = certifiedNodes(admin);
     findings.addAll(SetupChecks.signers(certified));
@@ -200,8 +202,8 @@ public final class DoctorCommand extends CliCommand implements Callable<Integer>
         PeerChecks.examine(
             stats,
             send(admin, BasicCommand.CLUSTER_LAG),
-            unreached.stream().filter(peer -> !replaceable.contains(peer)).toList()));
-    findings.addAll(replaceable.examine(unreached));
+            unreached.stream().filter(peer -> !replaceable.contains(peer)).toList(), names));
+    findings.addAll(replaceable.examine(unreached, names));
   }
 
   private static List<AdminResponse> certifiedNodes(AdminClient admin) {

@@ -1,5 +1,7 @@
 package dev.verdigris.cli.doctor;
 
+import dev.verdigris.admin.JsonFields;
+import dev.verdigris.admin.HostReply;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -7,7 +9,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /// Checks a node's connections, membership, clock and replication lag.
-public final class PeerChecks {
+final class PeerChecks {
   /// Versions that have been missing for a shorter time are probably still in transit.
   private static final double BEHIND_SECONDS_MIN = 10;
 
@@ -18,14 +20,15 @@ public final class PeerChecks {
 
   private final List<Finding> findings = new ArrayList<>();
 
-  private PeerChecks() {}
+  private final HostNames names;
+
+private PeerChecks(HostNames names) { this.names = names; }
 
   /// @param stats the response to `"Stats"`
   /// @param lags the response to `{"Cluster":"Lag"}`: this node's lag, followed by each member's
   /// @param unreached the response to `{"Cluster":"Unreached"}`
-  public static List<Finding> examine(
-      AdminResponse stats, List<AdminResponse> lags, List<AdminResponse> unreached) {
-    var checks = new PeerChecks();
+  static List<Finding> examine(AdminResponse stats, List<AdminResponse> lags, List<AdminResponse> unreached, HostNames names) {
+    var checks = new PeerChecks(names);
     checks.checkConnections(stats, liveMembersFirst(unreached, lags));
     checks.checkMembership(stats.at("membership"));
     checks.checkClocks(stats.at("clocks"));
@@ -35,7 +38,6 @@ public final class PeerChecks {
         .filter(lag -> !lag.at("seconds").isNull() && lag.real("seconds") >= BEHIND_SECONDS_MIN)
         .limit(REPORTED_PEERS_MAX)
         .forEach(checks::reportPeerLag);
-    checks.checkDroppedMessages(stats);
     checks.checkRetention(stats.at("deletions"));
     return checks.findings;
   }
@@ -59,15 +61,14 @@ public final class PeerChecks {
     for (AdminResponse peer : lasting.stream().limit(REPORTED_PEERS_MAX).toList()) {
       findings.add(
           Finding.fault(
-              peer.text("addr")
-                  + " has been unreachable for "
+              names.at(peer.text("addr")) + " has been unreachable for "
                   + peer.number("seconds")
                   + " s: "
                   + peer.text("why"),
               "check that the peer is running, that UDP and TCP are allowed to its port, and that"
                   + " both nodes have certificates from the same CA; if the peer is gone for"
                   + " good, wait until the cluster forgets it, or retire it now with `verdigris"
-                  + " node remove NAME`; `verdigris node list` shows its name; also remove it"
+                  + " node remove NAME`; also remove it"
                   + " from any gossip.bootstrap"));
     }
     if (lasting.size() > REPORTED_PEERS_MAX) {
@@ -77,7 +78,7 @@ public final class PeerChecks {
                   lasting.size() - REPORTED_PEERS_MAX,
                   "more peer is unreachable",
                   "more peers are unreachable"),
-              "list the members with `verdigris cluster membership-states`"));
+              "list them with `verdigris members --problems`"));
     }
     if (stats.number("peers") == 0
         && unreached.isEmpty()
@@ -90,39 +91,26 @@ public final class PeerChecks {
   }
 
   private void checkMembership(AdminResponse members) {
-    // A new host announces itself before it adopts the ID of a recovered cluster. A node that stays
-    // in another cluster keeps trying.
-    if (members.number("other_cluster") > 2 * members.number("alive")) {
-      findings.add(
-          Finding.fault(
-              Finding.count(members.number("other_cluster"), "packet", "packets")
-                  + " arrived from nodes with a different cluster ID or gossip.member_id; such"
-                  + " nodes are ignored",
-              "if they should be in the same cluster, compare `verdigris status` on both and move"
-                  + " one with `verdigris cluster set-id`"));
-    }
+    
     long down = members.number("missed"); // excludes members that left gracefully
     boolean isIsolated = down > 0 && members.number("alive") == 0;
     if (isIsolated) {
       findings.add(
           Finding.fault(
-              "this node is isolated: " + Finding.count(down, "member is down", "members are down"),
+              "this node is isolated: " + describeDown(down),
               "if they are running, check this node's network and certificates, and run `verdigris"
                   + " doctor` on one of them"));
     } else if (down > 0) {
       findings.add(
           Finding.notice(
-              Finding.count(down, "member is down", "members are down"),
-              "list them with `verdigris cluster membership-states`, and retire those that are gone"
+              describeDown(down),
+              "list them with `verdigris members --problems`, and retire those that are gone"
                   + " for good with `verdigris node remove NAME`"));
     }
-    if (members.number("news_held_back") > 0) {
-      findings.add(
-          Finding.fault(
-              "a member is flapping: it repeatedly leaves and rejoins",
-              "run `verdigris cluster membership-states` twice to find the member whose `ts`"
-                  + " changes, then check its log, memory and network"));
-    }
+    List<String> flapping = names.matching(HostReply::isFlapping);
+if (!flapping.isEmpty()) {
+findings.add(Finding.fault(Finding.count(flapping.size(), "member is", "members are") + " flapping between up and down: " + Finding.some(flapping), "check the log, memory and network there; this finding ends after 2 stable minutes"));
+}
     // Probes of members that are gone also raise the score, although this node is not slow.
     boolean hasLostAllMembers =
         members.number("alive") == 0 && members.number("suspected") + members.number("down") > 0;
@@ -132,22 +120,12 @@ public final class PeerChecks {
               "this node responds too slowly to its peers",
               "check the host for CPU contention and swapping"));
     }
-    if (members.number("pauses") > 0) {
-      findings.add(
-          Finding.notice(
-              "the process was paused "
-                  + Finding.count(members.number("pauses"), "time", "times")
-                  + " for more than 200 ms; peers suspect a node that pauses for seconds",
-              "once during a start is harmless; otherwise check for a busy or suspended host,"
-                  + " swapping, or a heap that is too small"));
     }
-    if (members.number("members_refused") > 0) {
-      findings.add(
-          Finding.fault(
-              "the cluster exceeds the per-node member limit",
-              "split the cluster with `verdigris cluster set-id`"));
-    }
-  }
+
+private String describeDown(long count) {
+List<String> down = names.down();
+return Finding.count(Math.max(count, down.size()), "member is down", "members are down") + (down.isEmpty() ? "" : ": " + Finding.some(down));
+}
 
   private void checkClocks(AdminResponse clocks) {
     if (clocks.flag("ours_unset") || clocks.flag("ours_wrong")) {
@@ -159,14 +137,15 @@ public final class PeerChecks {
                       : "it differs from the clocks of most other nodes"),
               "synchronize the clock with NTP (`timedatectl`)"));
     } else if (clocks.number("ahead") + clocks.number("behind") > 0) {
+List<String> actors = JsonFields.texts(clocks.json(), "actors");
+List<String> skewed = names.matching(host -> actors.contains(host.id()));
       findings.add(
           Finding.fault(
               "peer clocks differ from this node's by more than 10 s: "
                   + clocks.number("ahead")
                   + " ahead, "
                   + clocks.number("behind")
-                  + " behind",
-              "find the peers in this node's log and synchronize their clocks with NTP"));
+                  + " behind" + (skewed.isEmpty() ? "" : " (" + Finding.some(skewed) + ")"), "synchronize their clocks with NTP"));
     }
   }
 
@@ -200,17 +179,7 @@ public final class PeerChecks {
             "run `verdigris doctor` on that node"));
   }
 
-  private void checkDroppedMessages(AdminResponse stats) {
-    long lost = stats.number("intake", "dropped") + stats.number("broadcast", "dropped");
-    if (lost > 0) {
-      findings.add(
-          Finding.notice(
-              "the node was overloaded: "
-                  + lost
-                  + " messages were dropped; sync recovers their changes",
-              "if the count keeps rising, give the node more CPU or reduce write bursts"));
-    }
-  }
+  
 
   private void checkRetention(AdminResponse deletions) {
     if (deletions.has("keeps_growing") && deletions.flag("keeps_growing")) {

@@ -43,7 +43,7 @@ final class ReplaceableHosts {
   }
 
   /// @param unreached the response to `{"Cluster":"Unreached"}`
-  List<Finding> examine(List<AdminResponse> unreached) {
+  List<Finding> examine(List<AdminResponse> unreached, HostNames names) {
     List<AdminResponse> gone = unreached.stream().filter(this::contains).toList();
     return gone.isEmpty()
         ? List.of()
@@ -55,7 +55,7 @@ final class ReplaceableHosts {
                         "unattended or former hosts are unreachable: ")
                     + gone.stream()
                         .limit(ADDRESSES_SHOWN_MAX)
-                        .map(each -> each.text("addr") + " (" + each.text("why") + ")")
+                        .map(each -> names.at(each.text("addr")) + " (" + each.text("why") + ")")
                         .collect(Collectors.joining(", ")),
                 "a host that has been replaced needs nothing; if gossip.bootstrap lists it, you can"
                     + " remove it there"));

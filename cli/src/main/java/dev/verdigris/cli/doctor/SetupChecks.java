@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 
 /// Checks for unfinished work that does no harm yet: an upgrade, a second signer, and replicating tables.
 final class SetupChecks {
-  private static final int NAMES_SHOWN_MAX = 5;
+  
 
   private SetupChecks() {}
 
@@ -36,13 +36,12 @@ final class SetupChecks {
     }
     String list =
         others.entrySet().stream()
-            .map(each -> each.getKey() + " on " + some(each.getValue()))
+            .map(each -> each.getKey() + " on " + Finding.some(each.getValue()))
             .collect(Collectors.joining("; "));
     return List.of(
         Finding.notice(
             "an upgrade is unfinished: " + own + " runs on this node; " + list,
-            "install the same release on all hosts (docs/operations/upgrade.md); `verdigris cluster"
-                + " members --table` lists them"));
+            "install the same release on all hosts (docs/operations/upgrade.md); `verdigris members` lists them"));
   }
 
   /// @param certified the response to `{"Pki":"ListNodes"}`
@@ -84,19 +83,10 @@ final class SetupChecks {
             Finding.notice(
                 Finding.count(local.size(), "table exists", "tables exist")
                     + " only on this node: "
-                    + some(local),
+                    + Finding.some(local),
                 "if other nodes need the rows, replicate each table"
                     + " (docs/guides/schema.md#replicate-a-local-table)"));
   }
 
-  private static String some(List<String> names) {
-    return names.stream()
-            .sorted()
-            .limit(NAMES_SHOWN_MAX)
-            .map(TerminalText::visible)
-            .collect(Collectors.joining(", "))
-        + (names.size() > NAMES_SHOWN_MAX
-            ? " and " + (names.size() - NAMES_SHOWN_MAX) + " more"
-            : "");
-  }
+  
 }

@@ -1,5 +1,12 @@
 package dev.verdigris.cli.setup;
 
+import dev.verdigris.admin.JsonFields;
+import dev.verdigris.cli.support.Hosts;
+import dev.verdigris.cli.support.ListFormat;
+import picocli.CommandLine.Mixin;
+import java.util.ArrayList;
+import java.util.HashMap;
+import dev.verdigris.cli.support.ListColumn;
 import dev.verdigris.admin.AdminCommand;
 import dev.verdigris.cli.support.CommandGroup;
 import dev.verdigris.cli.support.NodeStop;
@@ -16,9 +23,16 @@ public final class NodeCommand extends CommandGroup {
   NodeCommand() {}
 
   @Command(name = "list", description = "List the nodes with unexpired certificates.")
-  void list() {
-    send(new PkiRequest.ListNodes());
-  }
+  void list(@Mixin ListFormat format) {
+if (!format.isTable()) { send(new PkiRequest.ListNodes()); return; }
+var states = new HashMap<String, String>();
+Hosts.ifAvailable(target()).forEach(host -> states.put(host.name(), host.state()));
+var columns = new ArrayList<>(ListColumn.fields("name", "addr"));
+// A revoked node may have a successor with the same name.
+columns.add(new ListColumn("state", node -> JsonFields.flag(node, "revoked") ? "revoked" : states.getOrDefault(JsonFields.text(node, "name"), "unknown")));
+columns.addAll(ListColumn.fields("signer", "expires", "id"));
+printList(columns, ask(new PkiRequest.ListNodes()), "no certificate is known yet");
+}
 
   @Command(
       name = "revoke",

@@ -1,5 +1,7 @@
 package dev.verdigris.cli.support;
 
+import java.util.ArrayList;
+import java.util.stream.Stream;
 import dev.verdigris.admin.AdminRequest;
 import dev.verdigris.admin.JsonFields;
 import dev.verdigris.cli.output.Terminal;
@@ -74,14 +76,27 @@ public abstract class CliCommand {
       List<String> columns,
       @Nullable Object objects,
       Function<Map<?, ?>, List<@Nullable Object>> toRow) {
-    RowPrinter table = Format.TABLE.printer(out(), true);
-    table.columns(columns);
-    JsonFields.objects(objects).forEach(each -> table.row(toRow.apply(each)));
+    printRows(columns, JsonFields.objects(objects).stream().map(toRow));
+}
+
+protected final void printRows(List<String> columns, Stream<List<@Nullable Object>> rows) {
+RowPrinter table = Format.TABLE.printer(out(), true);
+table.columns(columns);
+rows.forEach(table::row);
     table.end();
     out().flush();
   }
 
-  protected final ParameterException usageError(@Nullable String message) {
+  /// Prints JSON objects as a table, or `emptyMessage` if there are none.
+protected final void printList(List<ListColumn> columns, @Nullable Object objects, String emptyMessage) {
+if (JsonFields.objects(objects).isEmpty()) {
+printNotice("verdigris: " + emptyMessage);
+} else {
+printTable(columns.stream().map(ListColumn::heading).toList(), objects, row -> columns.stream().<@Nullable Object>map(each -> each.cell(row)).toList());
+}
+}
+
+protected final ParameterException usageError(@Nullable String message) {
     return new ParameterException(spec.commandLine(), message);
   }
 
@@ -111,14 +126,22 @@ public abstract class CliCommand {
     return output.hasValues();
   }
 
-  /// Like [#send], for a request that returns a list.
-  ///
-  /// @param emptyMessage the hint to print if the list is empty
-  protected final void sendAndPrintList(AdminRequest request, String emptyMessage) {
-    if (!send(request)) {
-      printHint("verdigris: " + emptyMessage);
-    }
-  }
+  /// Sends a request that returns objects, singly or in an array, and prints them as a table or like [#send].
+///
+/// @param emptyMessage the hint to print if there are none
+protected final void sendAndPrintList(AdminRequest request, ListFormat format, List<ListColumn> columns, String emptyMessage) {
+if (format.isTable()) {
+var rows = new ArrayList<Map<?, ?>>();
+var notes = new ArrayList<String>();
+try (AdminClient admin = target().admin()) {
+request.send(admin, notes::add, value -> rows.addAll(value instanceof Map<?, ?> row ? List.of(row) : JsonFields.objects(value)));
+}
+printList(columns, rows, emptyMessage);
+notes.forEach(note -> printNotice("verdigris: " + note));
+} else if (!send(request)) {
+printHint("verdigris: " + emptyMessage);
+}
+}
 
   /// Sends a request that returns a string, and prints the string without JSON formatting.
   protected final void sendAndPrintText(AdminRequest request) {

@@ -1,5 +1,8 @@
 package dev.verdigris.cli.template;
 
+import picocli.CommandLine.Mixin;
+import dev.verdigris.cli.support.ListFormat;
+import dev.verdigris.cli.support.ListColumn;
 import dev.verdigris.cli.support.CliCommand;
 import dev.verdigris.client.VerdigrisClient;
 import dev.verdigris.templates.Delays;
@@ -101,9 +104,9 @@ public final class TemplateCommand extends CliCommand implements Callable<Intege
   @Command(
       name = "status",
       description = "Show the status of the templates in the node's configuration.")
-  void status() {
-    send(TemplatesComponent.STATUS);
-  }
+  void status(@Mixin ListFormat format) {
+sendAndPrintList(TemplatesComponent.STATUS, format, ListColumn.fields("target", "state", "written_at", "problem"), "the configuration has no template");
+}
 
   private static boolean render(
       Template template, VerdigrisClient api, Duration commandTimeout, TemplateReporter reporter)

@@ -1,5 +1,8 @@
 package dev.verdigris.cli.doctor;
 
+import java.util.stream.Stream;
+import static org.awaitility.Awaitility.await;
+import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.agent.Agent;
@@ -86,6 +89,31 @@ class DoctorCommandTest {
   }
 
   @Test
+void reportsAWriteThatAConcurrentOneHasDiscarded() throws Exception {
+Path otherConfig = directory.resolve("other.toml");
+Files.writeString(otherConfig, Files.readString(config).replace("state.db", "other.db").replace("admin.sock", "other.sock").replaceAll("127.0.0.1:\\d+", "127.0.0.1:0"));
+run("exec", "INSERT INTO t VALUES (1, 'loser')");
+try (Agent other = Agent.start(Config.load(otherConfig, Map.of()))) {
+String api = "127.0.0.1:" + other.apiAddresses().getFirst().getPort();
+run("exec", "--api-addr", api, "INSERT INTO t VALUES (1, 'winner')");
+}
+assertThat(run("doctor")).doesNotContain("discarded");
+
+var bootstrap = Map.of("VERDIGRIS__GOSSIP__BOOTSTRAP", "127.0.0.1:" + agent.gossipAddress().getPort());
+try (Agent _ = Agent.start(Config.load(otherConfig, bootstrap))) {
+await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertFound(0, "notice: 1 value was discarded in the last hour"));
+assertThat(run("db", "conflicts", "--table")).containsPattern("discarded +t +1 +a +loser +overwrite: winner");
+}
+}
+
+private String run(String... command) {
+var cli = new Cli();
+String[] arguments = Stream.concat(Stream.of("--config", config.toString()), Stream.of(command)).toArray(String[]::new);
+assertThat(cli.execute(arguments)).as(cli.out() + cli.err()).isZero();
+return cli.out();
+}
+
+@Test
   void reportsStoppedNode() {
     agent.close();
     assertFound(3, "cannot reach the admin socket", "start the node");

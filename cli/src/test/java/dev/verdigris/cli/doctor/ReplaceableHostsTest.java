@@ -50,7 +50,7 @@ class ReplaceableHostsTest {
     var peer = new AdminResponse(Map.of("addr", PEER, "why", "no response", "seconds", 70L));
 
     assertThat(hosts.contains(peer)).isEqualTo(isReplaceable);
-    assertThat(hosts.examine(List.of(peer)))
+    assertThat(hosts.examine(List.of(peer), new HostNames(List.of())))
         .hasSize(isReplaceable ? 1 : 0)
         .allMatch(found -> found.level() == Finding.Level.NOTICE && found.problem().contains(PEER));
   }

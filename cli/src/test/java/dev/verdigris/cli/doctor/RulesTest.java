@@ -1,5 +1,7 @@
 package dev.verdigris.cli.doctor;
 
+import dev.verdigris.admin.BasicCommand;
+import dev.verdigris.admin.HostReply;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.agent.Agent;
@@ -85,15 +87,11 @@ class RulesTest {
     return changed;
   }
 
-  /// Returns the node's statistics with the pause count reset, because a busy test machine may have
-  /// paused the node.
-  private static Object stats() {
-    return with(send("\"Stats\""), 0L, "membership", "pauses");
-  }
+  private static Object stats() { return send("\"Stats\""); }
 
   private static List<Finding> peers(
       Object stats, List<AdminResponse> lags, List<AdminResponse> unreached) {
-    return PeerChecks.examine(new AdminResponse(stats), lags, unreached);
+    return PeerChecks.examine(new AdminResponse(stats), lags, unreached, new HostNames(List.of()));
   }
 
   private static List<Finding> peers(Object stats) {
@@ -116,27 +114,54 @@ class RulesTest {
 
   @ParameterizedTest
   @CsvSource({
-    "membership, other_cluster, different cluster ID",
     "membership, missed, members are down",
-    "membership, news_held_back, is flapping",
-    "membership, health, responds too slowly",
-    "membership, pauses, was paused",
-    "membership, members_refused, per-node member limit",
-    "clocks, ahead, 7 ahead",
-    "clocks, behind, 7 behind",
-    "intake, dropped, messages were dropped",
-    "broadcast, dropped, messages were dropped"
+"membership, health, responds too slowly",
+"clocks, ahead, 7 ahead",
+"clocks, behind, 7 behind"
   })
   void reportsProblemIndicatedByCounter(String group, String counter, String problem) {
     assertFound(peers(with(send("\"Stats\""), 7L, group, counter)), problem);
   }
 
-  @Test
+  @ParameterizedTest
+@CsvSource({"membership, other_cluster, different cluster ID", "membership, pauses, was paused", "membership, members_refused, per-node member limit", "intake, dropped, messages were dropped", "store, readers_ended, queries were cancelled"})
+void reportsACounterOnlyWhileItRises(String group, String counter, String problem) {
+Object stats = with(stats(), 7L, group, counter);
+assertFound(recent(with(stats, 7L, "recent", counter)), problem);
+assertThat(recent(with(stats, 0L, "recent", counter)).toString()).doesNotContain(problem);
+}
+
+private static List<Finding> recent(Object stats) { return RecentChecks.examine(new AdminResponse(stats)); }
+
+@Test
+void namesAMemberOnlyWhileItFlaps() {
+Object stats = with(stats(), 7L, "membership", "news_held_back");
+Object flapping = with(host(), true, "flapping");
+assertFound(withHost(stats, flapping), "flapping between up and down: web-1");
+assertThat(withHost(stats, host()).toString()).doesNotContain("flapping");
+assertThat(withHost(stats, with(flapping, "removed", "state")).toString()).doesNotContain("flapping");
+}
+
+@Test
+void namesAHostThatIsDownOrHasAWrongClock() {
+Object down = with(with(host(), "down", "agent"), "down", "state");
+assertFound(withHost(with(stats(), 1L, "membership", "missed"), down), "1 member is down: web-1");
+Object skewed = with(with(stats(), 1L, "clocks", "ahead"), List.of(agent.actor().toUuidString()), "clocks", "actors");
+assertFound(withHost(skewed, host()), "1 ahead, 0 behind (web-1)");
+}
+
+private static Object host() { return with(send(BasicCommand.HOSTS.encode()), "web-1", "name"); }
+
+private static List<Finding> withHost(Object stats, Object host) {
+return PeerChecks.examine(new AdminResponse(stats), List.of(new AdminResponse(BEHIND)), List.of(), new HostNames(List.of(HostReply.fromJson(host))));
+}
+
+@Test
   void firstPacketOfAHostThatThenJoinedIsNoFault() {
     var stats =
         with(with(send("\"Stats\""), 1L, "membership", "other_cluster"), 1L, "membership", "alive");
 
-    assertThat(peers(stats).toString()).doesNotContain("different cluster ID");
+    assertThat(recent(with(stats, 1L, "recent", "other_cluster")).toString()).doesNotContain("different cluster ID");
   }
 
   @ParameterizedTest
@@ -192,7 +217,7 @@ class RulesTest {
   @Test
   void reportsDatabaseProblems() {
     assertFound(store("wal_bytes", 5L << 30), "write-ahead log has grown to 5120 MiB");
-    assertFound(store("readers_ended", 1L), "queries were cancelled");
+    
     Object unhealthy = with(send("\"Stats\""), "unwell", "store", "health");
     var store =
         new LinkedHashMap<Object, @Nullable Object>(

@@ -1,5 +1,6 @@
 package dev.verdigris.intake;
 
+import java.util.List;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.protocol.Effect;
@@ -120,13 +121,13 @@ public final class PeerClocks {
     localIsSkewed = skewed;
   }
 
-  /// @param ahead the number of actors whose clocks are ahead by more than the maximum drift
-  /// @param behind the number of actors whose clocks are behind
+  /// @param ahead the actors whose clocks were last ahead by more than the maximum drift
+  /// @param behind the actors whose clocks were last behind
   /// @param localIsSkewed whether most peers agree on a time that differs from the local clock
   /// @param localIsUnset whether the local clock shows a time before this software existed
-  public record View(int ahead, int behind, boolean localIsSkewed, boolean localIsUnset) {}
+  public record View(List<ActorId> ahead, List<ActorId> behind, boolean localIsSkewed, boolean localIsUnset) {}
 
   public View view() {
-    return new View(drifting.size(), behind.size(), localIsSkewed, localIsUnset);
+    return new View(List.copyOf(drifting), List.copyOf(behind), localIsSkewed, localIsUnset);
   }
 }

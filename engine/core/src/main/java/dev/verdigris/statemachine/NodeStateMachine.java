@@ -640,7 +640,10 @@ public final class NodeStateMachine {
         .toList();
   }
 
-  /// Returns an actor's stored versions, as last published.
+  /// See [Swim#flappingMembers].
+public List<ActorId> flappingMembers(Moment now) { return swim.flappingMembers(now); }
+
+/// Returns an actor's stored versions, as last published.
   public ActorVersions versionsOf(ActorId actor) {
     return versionVector.get(actor);
   }

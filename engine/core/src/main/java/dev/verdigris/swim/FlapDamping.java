@@ -10,7 +10,10 @@ import java.time.Duration;
 /// A damped update still spreads within seconds. Service discovery needs that, because other nodes
 /// probe a member's instances only once they know that it is suspected.
 final class FlapDamping {
-  private final SwimConfig.Gossiping config;
+  /// How long after its last damped update a member counts as flapping.
+static final Duration FLAPPING_PERIOD = Duration.ofMinutes(2);
+
+private final SwimConfig.Gossiping config;
   private long dampedCount;
 
   FlapDamping(SwimConfig.Gossiping config) {
@@ -23,7 +26,10 @@ final class FlapDamping {
   void recordChange(Member member, boolean isReturn, Moment now) {
     member.isDamped =
         !trySpend(member, now) || (member.isDamped && !isReturn && isUnstable(member, now));
-    dampedCount += member.isDamped ? 1 : 0;
+    if (member.isDamped) {
+member.dampedAt = now;
+dampedCount++;
+}
   }
 
   /// Tracks the allowance as the time at which it will be full again. It is exhausted if one more
@@ -51,7 +57,11 @@ final class FlapDamping {
             > 0;
   }
 
-  /// Returns the total number of damped updates.
+  static boolean isFlapping(Member member, Moment now) {
+return member.dampedAt != null && member.dampedAt.plus(FLAPPING_PERIOD).isAfter(now);
+}
+
+/// Returns the total number of damped updates.
   long dampedCount() {
     return dampedCount;
   }

@@ -510,6 +510,9 @@ final class ActorRuntime implements NodeContext, ReplicaVerifier.Host {
   }
 
   @Override
+public List<ActorId> flappingMembers() throws InterruptedException { return inspectNow(NodeStateMachine::flappingMembers); }
+
+@Override
   public LagView lag() throws InterruptedException {
     return inspectNow(NodeStateMachine::lag);
   }

@@ -97,7 +97,10 @@ public interface NodeContext {
             MemberView.withoutReplaced(machine.membersExceptRemoved(), machine.self().address()));
   }
 
-  /// Returns the peers that this node is trying to reach without success.
+  /// Returns the members that have repeatedly failed and returned in the last minutes.
+List<ActorId> flappingMembers() throws InterruptedException;
+
+/// Returns the peers that this node is trying to reach without success.
   List<UnreachableTarget> unreachablePeers() throws InterruptedException;
 
   /// Returns how far this node is behind its peers.

@@ -1,5 +1,7 @@
 package dev.verdigris.agent;
 
+import dev.verdigris.component.HostState;
+import java.util.function.Function;
 import dev.verdigris.access.Identities;
 import dev.verdigris.agent.users.UserDirectory;
 import dev.verdigris.component.ClientObserver;
@@ -266,23 +268,24 @@ final class ComponentSet implements ComponentContext {
 
   @Override
   public Map<ActorId, String> nodeNames() {
-    try {
-      return readNodeNames();
-    } catch (StoreException | SqliteException _) {
-      return Map.of(); // the commands that diagnose a busy or damaged database must still work
-    }
+    return readIfPossible(Component::nodeNames);
   }
 
-  /// Omits the releases that cannot be read.
-  Map<ActorId, String> nodeReleases() {
-    var releases = new TreeMap<ActorId, String>();
-    try {
-      all().forEach(component -> releases.putAll(component.nodeReleases()));
-      return releases;
-    } catch (StoreException | SqliteException _) {
-      return Map.of();
-    }
-  }
+  @Override
+public List<HostState> hosts() { return all().stream().flatMap(component -> component.hosts().stream()).toList(); }
+
+Map<ActorId, String> nodeReleases() { return readIfPossible(Component::nodeReleases); }
+
+Map<String, String> nodeRoles() { return readIfPossible(Component::nodeRoles); }
+
+/// The commands that diagnose a busy or damaged database must still work.
+private <K extends Comparable<K>> Map<K, String> readIfPossible(Function<Component<?>, Map<K, String>> part) {
+var values = new TreeMap<K, String>();
+try {
+all().forEach(component -> values.putAll(part.apply(component)));
+return values;
+} catch (StoreException | SqliteException _) { return Map.of(); }
+}
 
   Map<ActorId, String> readNodeNames() {
     var names = new TreeMap<ActorId, String>();

@@ -58,7 +58,7 @@ record NodeRemoval(ComponentSet components) {
       throw new IllegalArgumentException(
           "there is no node named "
               + name
-              + "; `verdigris cluster membership-states` lists the members");
+              + "; `verdigris members` lists the members");
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.verdigris.agent;
 
+import dev.verdigris.node.lifecycle.ShutdownStack;
 import dev.verdigris.admin.AdminCommand;
 import dev.verdigris.admin.AdminHandler;
 import dev.verdigris.admin.ApplyActions;
@@ -18,7 +19,8 @@ import java.util.stream.Collectors;
 
 /// Dispatches the server's own admin commands to the class for their area.
 final class Operations implements AdminHandler<AdminCommand> {
-  private final Store store;
+  private final ComponentSet components;
+private final Store store;
   private final ConfigReloader reloader;
   private final ClusterOperations cluster;
   private final NodeRemoval removal;
@@ -32,16 +34,17 @@ final class Operations implements AdminHandler<AdminCommand> {
   private final VersionOperations versions;
   private final LifecycleOperations lifecycle;
 
-  Operations(ComponentSet components, ConfigReloader reloader, StopRequest stopRequest) {
+  Operations(ComponentSet components, ConfigReloader reloader, StopRequest stopRequest, ShutdownStack resources) {
     NodeContext node = components.node();
-    this.store = node.store();
+    this.components = components;
+this.store = node.store();
     this.reloader = reloader;
     this.cluster = new ClusterOperations(node, components::nodeNames, components::nodeReleases);
     this.removal = new NodeRemoval(components);
     this.sync = new SyncOperations(node, components::nodeNames);
     this.schema = new SchemaOperations(reloader, node.schema(), store, node.problems());
     this.live = new LiveOperations(node.liveQueries());
-    this.stats = new StatsOperations(node, store, components);
+    this.stats = StatsOperations.start(components, resources);
     this.log = new LogOperations(() -> reloader.config().log().filter());
     this.rows = new RowOperations(store, reloader.config().db().path(), components::nodeNames);
     this.actions = new ApplyActionsOperation(node);
@@ -77,7 +80,8 @@ final class Operations implements AdminHandler<AdminCommand> {
       case BasicCommand.PLUMTREE_STATS ->
           throw new IllegalStateException(
               "Plumtree statistics are not available; use `verdigris cluster stats`");
-      case BasicCommand.MEMBERS -> cluster.listMembers(replies);
+      case BasicCommand.HOSTS -> HostReport.reply(components, replies);
+case BasicCommand.MEMBERS -> cluster.listMembers(replies);
       case BasicCommand.MEMBERSHIP_STATES -> cluster.listMembershipStates(replies);
       case BasicCommand.CLUSTER_LAG -> cluster.reportLag(replies);
       case BasicCommand.UNREACHABLE_PEERS -> cluster.listUnreachablePeers(replies);

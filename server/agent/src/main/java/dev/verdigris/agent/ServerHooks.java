@@ -93,7 +93,7 @@ final class ServerHooks implements NodeHooks {
     var routes = new ArrayList<AdminRoute<?>>();
     routes.add(
         new AdminRoute<AdminCommand>(
-            AdminCommand::fromJson, new Operations(components, reloader, stopRequest)));
+            AdminCommand::fromJson, new Operations(components, reloader, stopRequest, resources)));
     routes.add(components.users().adminRoute());
     components.all().forEach(component -> routes.addAll(component.adminRoutes()));
     admin = resources.add("admin socket", AdminSocket.open(initial.admin().udsPath(), routes));

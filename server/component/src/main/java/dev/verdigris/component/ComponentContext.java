@@ -62,7 +62,10 @@ public interface ComponentContext {
   /// omits the names that cannot be read.
   Map<ActorId, String> nodeNames();
 
-  /// Returns the most severe critical problem of the node or a component, if there is one.
+  /// Returns the hosts of the cluster, or none until the node is ready. Does not block.
+List<HostState> hosts();
+
+/// Returns the most severe critical problem of the node or a component, if there is one.
   Health health();
 
   /// Begins a graceful shutdown of the process, and returns.

@@ -1,5 +1,6 @@
 package dev.verdigris.discovery;
 
+import dev.verdigris.component.HostState;
 import dev.verdigris.admin.AdminRequest;
 import dev.verdigris.admin.AdminRoute;
 import dev.verdigris.component.Component;
@@ -105,6 +106,10 @@ final class DisabledDiscovery implements Component<DiscoveryConfig> {
   }
 
   @Override
+public List<HostState> hosts() { HostView current = hosts;
+return current == null ? List.of() : HostsSetup.states(current); }
+
+@Override
   public boolean isReady() {
     HostView current = hosts;
     return current != null && current.isStored();

@@ -1,6 +1,7 @@
 package dev.verdigris.discovery;
 
 import dev.verdigris.access.AuditLog;
+import dev.verdigris.component.HostState;
 import dev.verdigris.admin.AdminRoute;
 import dev.verdigris.component.Component;
 import dev.verdigris.component.ComponentContext;
@@ -387,6 +388,9 @@ final class DiscoveryComponent implements Component<DiscoveryConfig> {
   }
 
   @Override
+public List<HostState> hosts() { return HostsSetup.states(registry.hosts()); }
+
+@Override
   public Optional<String> removeNode(String name) throws IOException {
     return new NodeDirectory(node.store(), catalog, registry).remove(name);
   }

@@ -1,5 +1,6 @@
 package dev.verdigris.pki;
 
+import java.util.Map;
 import dev.verdigris.admin.AdminHandler;
 import dev.verdigris.admin.AdminRoute;
 import dev.verdigris.component.Component;
@@ -167,6 +168,16 @@ final class PkiComponent implements Component<PkiConfig> {
   }
 
   @Override
+public Map<String, String> nodeRoles() {
+ManagedNode node = managed;
+try {
+return node == null ? Map.of() : new PkiOperations(node, node.pki()).roles();
+} catch (TlsException _) {
+return Map.of(); // `node list` reports the cause.
+}
+}
+
+@Override
   public Optional<String> removeNode(String name) throws IOException {
     ManagedNode node = managed;
     return node == null ? Optional.empty() : new PkiOperations(node, node.pki()).remove(name);

@@ -1,5 +1,8 @@
 package dev.verdigris.discovery.runtime;
 
+import dev.verdigris.component.HostState;
+import java.time.Instant;
+import dev.verdigris.discovery.hosts.Host;
 import dev.verdigris.component.Component;
 import dev.verdigris.discovery.checks.NetworkProbes;
 import dev.verdigris.discovery.hosts.HostTable;
@@ -47,4 +50,13 @@ public final class HostsSetup {
       throw failure;
     }
   }
+
+/// Returns the hosts for the server's commands, or none while they are those of the previous run.
+public static List<HostState> states(HostView view) {
+return view.isReady() ? view.all().values().stream().map(HostsSetup::stateOf).toList() : List.of();
+}
+
+private static HostState stateOf(Host host) {
+return new HostState(host.name(), host.actor(), host.address(), host.state().label(), Instant.ofEpochMilli(host.changedAtMillis()), host.isSelf());
+}
 }
