@@ -1,5 +1,6 @@
 package dev.verdigris.cli.doctor;
 
+import dev.verdigris.backup.component.LatestBackup;
 import dev.verdigris.cli.support.Hosts;
 import dev.verdigris.admin.AdminRequest;
 import dev.verdigris.admin.BasicCommand;
@@ -162,6 +163,7 @@ findings.addAll(RecentChecks.examine(stats));
       AdminResponse schema = send(admin, BasicCommand.SCHEMA_STATE).getFirst();
       findings.addAll(DataChecks.examine(stats.at("store"), schema, queries.list()));
       checkBackups(admin, stats);
+checkClusterBackup(target);
       if (stats.has("memory")) { // 0.2.0 has no memory plan
         checkMemory(stats.at("memory"));
       }
@@ -228,7 +230,16 @@ findings.addAll(RecentChecks.examine(stats));
     }
   }
 
-  private void checkMemory(AdminResponse memory) {
+  private void checkClusterBackup(Target target) {
+try (AdminClient admin = target.admin()) {
+LatestBackup latest = BackupSection.LATEST.send(admin).stream().map(LatestBackup::fromJson).findFirst().orElse(null);
+findings.addAll(BackupChecks.ofCluster(latest, Instant.now()));
+} catch (ClientException _) {
+// A 0.6.0 node rejects the request, and closes this connection.
+}
+}
+
+private void checkMemory(AdminResponse memory) {
     String fix =
         "raise VERDIGRIS_MEMORY_LIMIT_MIB or the container's limit, or lower -Xmx,"
             + " db.cache_size_kib or limits.memory_mib";

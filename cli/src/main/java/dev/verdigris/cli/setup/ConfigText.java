@@ -116,7 +116,12 @@ record ConfigText(
     return "https://" + api.replaceFirst("^(0\\.0\\.0\\.0|\\[::]):", "127.0.0.1:");
   }
 
-  String withApi(String text) {
+  String withDefaultBackups(String text) {
+String setting = "# Receives daily backups, unless [backup] specifies another destination.\ndefault_backup_folder = " + quote(layout.backups());
+return text.replace("\n\n[api]\n", "\n" + setting + "\n\n[api]\n");
+}
+
+String withApi(String text) {
     return set(text, "api", "bind_addr", quote(api));
   }
 

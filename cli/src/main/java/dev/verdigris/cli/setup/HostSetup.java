@@ -1,5 +1,6 @@
 package dev.verdigris.cli.setup;
 
+import dev.verdigris.config.BackupConfig;
 import dev.verdigris.admin.BasicCommand;
 import dev.verdigris.agent.Agent;
 import dev.verdigris.agent.AgentException;
@@ -216,7 +217,8 @@ final class HostSetup {
   ///
   /// @param signer the one that admitted this node
   /// @param keepsIdentity whether such a file already has the node's name and addresses
-  void writeConfig(ConfigText config, Endpoint signer, List<Endpoint> peers, boolean keepsIdentity)
+  /// @param makesBackups whether a new file enables the default backups
+void writeConfig(ConfigText config, Endpoint signer, List<Endpoint> peers, boolean keepsIdentity, boolean makesBackups)
       throws IOException, TlsException {
     if (!Files.exists(layout.adminToken())) {
       var secret = new byte[TOKEN_BYTES];
@@ -229,7 +231,8 @@ final class HostSetup {
     publishAuthority(layout.pki());
     boolean isGenerated = isConfigGenerated();
     String fresh = regional == null ? config.render() : regional.gatewayConfig(config);
-    String text = isGenerated ? configText() : fresh;
+    fresh = makesBackups ? config.withDefaultBackups(fresh) : fresh;
+String text = isGenerated ? configText() : fresh;
     text = isGenerated && keepsIdentity ? text : config.withIdentity(text);
     text = target.apiAddress() == null ? text : config.withApi(text);
     text =
@@ -257,6 +260,9 @@ final class HostSetup {
       writePublic(layout.config(), text.getBytes(StandardCharsets.UTF_8));
     }
     report("Wrote " + layout.config() + ". The admin token is in " + layout.adminToken() + ".");
+if (makesBackups && !isGenerated) {
+report("This host keeps up to " + BackupConfig.KEEP + " daily backups in " + layout.backups() + ", unless backup.folder or [backup.s3] sends them elsewhere.");
+}
   }
 
   /// Writes the settings for `--from-consul` if they are missing, and returns whether it did.

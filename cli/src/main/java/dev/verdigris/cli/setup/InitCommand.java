@@ -67,7 +67,7 @@ public final class InitCommand implements Callable<Integer> {
         lost == null
             ? Enrollment.init(setup.layout().pki(), first, limits)
             : Enrollment.init(setup.layout().pki(), first, limits, lost);
-    setup.writeConfig(config, first.endpoint(), List.of(), false);
+    setup.writeConfig(config, first.endpoint(), List.of(), false, true);
     setup.writeConsulSettings();
     setup.report(
         "Once the node runs, `"

@@ -57,7 +57,9 @@ record NodeLayout(
     return pki().directory().resolve("admin-token");
   }
 
-  Path schema() {
+  Path backups() { return data.resolve("backups"); }
+
+Path schema() {
     return config.resolveSibling("schema");
   }
 

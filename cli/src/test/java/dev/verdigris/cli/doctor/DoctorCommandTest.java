@@ -90,8 +90,7 @@ class DoctorCommandTest {
 
   @Test
 void reportsAWriteThatAConcurrentOneHasDiscarded() throws Exception {
-Path otherConfig = directory.resolve("other.toml");
-Files.writeString(otherConfig, Files.readString(config).replace("state.db", "other.db").replace("admin.sock", "other.sock").replaceAll("127.0.0.1:\\d+", "127.0.0.1:0"));
+Path otherConfig = writePeerConfig("");
 run("exec", "INSERT INTO t VALUES (1, 'loser')");
 try (Agent other = Agent.start(Config.load(otherConfig, Map.of()))) {
 String api = "127.0.0.1:" + other.apiAddresses().getFirst().getPort();
@@ -99,11 +98,28 @@ run("exec", "--api-addr", api, "INSERT INTO t VALUES (1, 'winner')");
 }
 assertThat(run("doctor")).doesNotContain("discarded");
 
-var bootstrap = Map.of("VERDIGRIS__GOSSIP__BOOTSTRAP", "127.0.0.1:" + agent.gossipAddress().getPort());
-try (Agent _ = Agent.start(Config.load(otherConfig, bootstrap))) {
+try (Agent _ = join(otherConfig)) {
 await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertFound(0, "notice: 1 value was discarded in the last hour"));
 assertThat(run("db", "conflicts", "--table")).containsPattern("discarded +t +1 +a +loser +overwrite: winner");
 }
+}
+
+@Test
+void reportsMissingBackupsUntilAnotherNodeMakesOne() throws Exception {
+assertFound(0, "notice: the cluster has no recent backup");
+try (Agent _ = join(writePeerConfig("db.default_backup_folder = '" + directory + "/backups'"))) {
+await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertThat(run("doctor")).doesNotContain("backup"));
+}
+}
+
+private Path writePeerConfig(String settings) throws IOException {
+String text = Files.readString(config).replace("state.db", "peer.db").replace("admin.sock", "peer.sock").replaceAll("127.0.0.1:\\d+", "127.0.0.1:0");
+return Files.writeString(directory.resolve("peer.toml"), text + settings);
+}
+
+private Agent join(Path peerConfig) throws Exception {
+String address = "127.0.0.1:" + agent.gossipAddress().getPort();
+return Agent.start(Config.load(peerConfig, Map.of("VERDIGRIS__GOSSIP__BOOTSTRAP", address)));
 }
 
 private String run(String... command) {

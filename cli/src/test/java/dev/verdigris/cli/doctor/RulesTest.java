@@ -1,5 +1,8 @@
 package dev.verdigris.cli.doctor;
 
+import java.time.Duration;
+import dev.verdigris.backup.component.LatestBackup;
+import java.time.Instant;
 import dev.verdigris.admin.BasicCommand;
 import dev.verdigris.admin.HostReply;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -327,6 +330,9 @@ return PeerChecks.examine(new AdminResponse(stats), List.of(new AdminResponse(BE
     backup.put("failed_reason", "disk full");
     var stats = new AdminResponse(Map.of("backup", backup));
     assertFound(BackupChecks.examine(stats), "disk full; no earlier backup is known");
+assertThat(BackupChecks.examine(stats).getFirst().level()).isEqualTo(Finding.Level.FAULT);
+backup.put("default_folder", true);
+assertThat(BackupChecks.examine(stats).getFirst().level()).isEqualTo(Finding.Level.NOTICE);
     backup.put("made_at", "2026-04-01T12:00:00Z");
     assertFound(BackupChecks.examine(stats), "last successful backup was at 2026-04-01");
     backup.put("made_at", "2026-05-01T13:00:00Z");
@@ -339,6 +345,13 @@ return PeerChecks.examine(new AdminResponse(stats), List.of(new AdminResponse(BE
   }
 
   @Test
+void reportsAClusterThatHasMissedTwoBackups() {
+var latest = new LatestBackup("web-1", Instant.parse("2026-05-01T12:00:00Z"), Duration.ofDays(1));
+assertThat(BackupChecks.ofCluster(latest, Instant.parse("2026-05-03T12:00:00Z"))).isEmpty();
+assertFound(BackupChecks.ofCluster(latest, Instant.parse("2026-05-03T14:00:00Z")), "web-1 made the last known one at 2026-05-01");
+}
+
+@Test
   void reportsLowOpenFileLimit() {
     String line = "Max open files            %s                 524288               files\n";
     assertFound(OpenFileChecks.of(line.formatted("1024")), "limited to 1024 open files");

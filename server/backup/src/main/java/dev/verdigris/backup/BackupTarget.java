@@ -20,5 +20,8 @@ public interface BackupTarget {
   /// @throws dev.verdigris.node.storage.BackupRejectedException if the backup is not possible
   List<Finding> add(Path database, String name, BooleanSupplier stop) throws IOException;
 
-  void remove(String name) throws IOException;
+  /// Returns whether old snapshots must be deleted before another is added.
+default boolean needsSpace(Path database) throws IOException { return false; }
+
+void remove(String name) throws IOException;
 }

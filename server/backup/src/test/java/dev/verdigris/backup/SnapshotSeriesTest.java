@@ -1,5 +1,11 @@
 package dev.verdigris.backup;
 
+import java.util.Map;
+import java.util.ArrayList;
+import dev.verdigris.model.ActorId;
+import dev.verdigris.store.DiskSpace;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.Objects;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -49,6 +55,27 @@ class SnapshotSeriesTest {
   }
 
   @Test
+void backupsOnTheDatabasesDiskYieldTheirSpaceExceptTheNewest() throws IOException {
+var capacity = new AtomicInteger(4);
+var target = new SharedDiskDirectory(backups, () -> {
+boolean isFull = Objects.requireNonNull(backups.toFile().list()).length >= capacity.get();
+return new DiskSpace(isFull ? 256L << 20 : 1L << 30, 2L << 30);
+});
+var owner = new BackupOwner("b", "0/", Map.of(new ActorId(0, 1), 1L));
+var series = new SnapshotSeries(database("a"), target, 7, () -> owner);
+var names = new ArrayList<String>();
+for (int i = 0; i < 4; i++) {
+names.add(series.add(now.plusSeconds(i), () -> false).name());
+series.prune(names.getLast());
+}
+assertThat(stored()).containsExactlyInAnyOrder(FIRST, names.get(1), names.get(2), names.get(3));
+
+capacity.set(0);
+assertThatThrownBy(() -> series.add(now.plusSeconds(9), () -> false)).hasMessageContaining("too little space");
+assertThat(stored()).containsExactlyInAnyOrder(FIRST, names.get(3));
+}
+
+@Test
   void cloneKeepsTheOriginalsBackup() throws IOException {
     Files.move(home.resolve("a"), home.resolve("clone"));
     assertStartsAnotherSeries("clone");

@@ -1,5 +1,10 @@
 package dev.verdigris.backup.component;
 
+import java.util.Optional;
+import java.util.LinkedHashMap;
+import dev.verdigris.store.StoreException;
+import java.time.Instant;
+import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.admin.AdminRoute;
 import dev.verdigris.backup.BackupOwner;
 import dev.verdigris.component.Component;
@@ -45,8 +50,16 @@ final class BackupComponent implements Component<BackupConfig> {
     Path database = node.settings().storage().database().toAbsolutePath();
     schedule =
         ScheduledBackups.start(
-            config, database, () -> BackupOwner.of(context.nodeName(), node.store()), node.view());
-  }
+            config, database, () -> BackupOwner.of(context.nodeName(), node.store()), node.view(), time -> publish(new LatestBackup(context.nodeName(), time, config.interval())));
+}
+
+private void publish(LatestBackup backup) {
+try {
+backup.publish(context.node().store().protectedRecords(), Instant.now());
+} catch (StoreException | SqliteException failure) {
+Component.logger(BackupComponent.class).log(System.Logger.Level.WARNING, "cannot report the backup to other nodes reason={0}", failure.getMessage());
+}
+}
 
   @Override
   public synchronized void stop() {
@@ -60,13 +73,18 @@ final class BackupComponent implements Component<BackupConfig> {
   @Override
   public Map<String, Object> stats() {
     ScheduledBackups current = schedule;
-    return current == null ? Map.of() : Map.of("backup", current.stats());
+    if (current == null) { return Map.of(); }
+var stats = new LinkedHashMap<String, @Nullable Object>(current.stats());
+stats.put("default_folder", context.latestConfig(BackupConfig.class).isDefaultFolder());
+return Map.of("backup", stats);
   }
 
   @Override
   public List<AdminRoute<?>> adminRoutes() {
-    return List.of(
-        AdminRoute.of(
+    return List.of(AdminRoute.of(BackupSection.LATEST, (_, replies) -> {
+Optional<LatestBackup> latest = LatestBackup.read(context.node().store().protectedRecords());
+if (latest.isPresent()) { replies.json(latest.get().toJson()); }
+}), AdminRoute.of(
             BackupSection.UNMANAGED,
             (_, replies) -> {
               List<String> names = listUnmanaged();

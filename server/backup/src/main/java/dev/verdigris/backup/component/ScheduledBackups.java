@@ -1,5 +1,7 @@
 package dev.verdigris.backup.component;
 
+import dev.verdigris.backup.SharedDiskDirectory;
+import java.util.function.Consumer;
 import dev.verdigris.backup.BackupOwner;
 import dev.verdigris.backup.BackupTarget;
 import dev.verdigris.backup.SnapshotBucket;
@@ -45,6 +47,7 @@ final class ScheduledBackups implements AutoCloseable {
   private final LocalView view;
   private final Duration interval;
   private final InstantSource clock;
+private final Consumer<Instant> onBackup;
   private final CountDownLatch closed = new CountDownLatch(1);
   private final Thread thread = new Thread(this::run, "backup");
   private Duration retryDelay = RETRY_MIN;
@@ -73,7 +76,9 @@ final class ScheduledBackups implements AutoCloseable {
     }
   }
 
-  ScheduledBackups(SnapshotSeries series, LocalView view, Duration interval, InstantSource clock) {
+  /// @param onBackup receives the time of the latest backup when the schedule begins, and of each new one
+ScheduledBackups(SnapshotSeries series, LocalView view, Duration interval, InstantSource clock, Consumer<Instant> onBackup) {
+this.onBackup = onBackup;
     this.view = view;
     this.series = series;
     this.interval = interval;
@@ -83,7 +88,7 @@ final class ScheduledBackups implements AutoCloseable {
 
   /// Starts the schedule. Returns null if no backup target is configured.
   static @Nullable ScheduledBackups start(
-      BackupConfig config, Path database, Supplier<BackupOwner> owner, LocalView view) {
+      BackupConfig config, Path database, Supplier<BackupOwner> owner, LocalView view, Consumer<Instant> onBackup) {
     BackupTarget target = target(config);
     if (target == null) {
       return null;
@@ -93,7 +98,7 @@ final class ScheduledBackups implements AutoCloseable {
             new SnapshotSeries(database, target, config.keep(), owner),
             view,
             config.interval(),
-            InstantSource.system());
+            InstantSource.system(), onBackup);
     backups.thread.start();
     return backups;
   }
@@ -102,7 +107,8 @@ final class ScheduledBackups implements AutoCloseable {
     if (config.bucket() != null) {
       return new SnapshotBucket(config.bucket());
     }
-    return config.folder() == null ? null : new SnapshotDirectory(config.folder());
+    if (config.folder() == null) { return null; }
+return config.isDefaultFolder() ? new SharedDiskDirectory(config.folder()) : new SnapshotDirectory(config.folder());
   }
 
   private void run() {
@@ -141,7 +147,8 @@ final class ScheduledBackups implements AutoCloseable {
     } catch (IOException | RuntimeException _) {
       latest = null; // the first backup attempt will report the problem
     }
-    Duration since = latest == null ? interval : Duration.between(latest, now);
+    if (latest != null) { onBackup.accept(latest); }
+Duration since = latest == null ? interval : Duration.between(latest, now);
     return scheduleNext(
         since.isNegative() || since.compareTo(interval) > 0
             ? Duration.ZERO
@@ -168,6 +175,7 @@ final class ScheduledBackups implements AutoCloseable {
             snapshot.findings().getFirst());
       }
       removeOld(snapshot.name());
+onBackup.accept(end);
       retryDelay = RETRY_MIN;
       Duration delay = interval.minus(Duration.between(begin, end));
       return scheduleNext(delay.isNegative() ? Duration.ZERO : delay);

@@ -68,12 +68,12 @@ class ScheduledBackupsTest {
   private ScheduledBackups backups() {
     var target = new SnapshotDirectory(backupDirectory);
     var series = new SnapshotSeries(directory.resolve("state.db"), target, 2, () -> OWNER);
-    return new ScheduledBackups(series, view, DAY, () -> now);
+    return new ScheduledBackups(series, view, DAY, () -> now, _ -> {});
   }
 
   private ScheduledBackups start(BackupConfig config) {
     return Objects.requireNonNull(
-        ScheduledBackups.start(config, directory.resolve("state.db"), () -> OWNER, view));
+        ScheduledBackups.start(config, directory.resolve("state.db"), () -> OWNER, view, _ -> {}));
   }
 
   private List<String> names() throws IOException {
