@@ -1,6 +1,8 @@
 """The procedure "Remove a node" of docs/operations/cluster.md."""
 
 import json
+import re
+import sys
 from functools import partial
 
 from harness.cluster import SERVICE, Cluster
@@ -22,6 +24,15 @@ def traces(host: Host, gone: Host) -> list[str]:
         "services": gone.name in host.column("SELECT node FROM discovery_services"),
     }
     return [report for report, mentions in found.items() if mentions]
+
+
+def on_terminal(host: Host, *arguments: str) -> str:
+    wrapper = host.wrapper
+    host.wrapper = [*wrapper, sys.executable, "-c", "import pty, sys; pty.spawn(sys.argv[1:])"]
+    try:
+        return host.run(*arguments)
+    finally:
+        host.wrapper = wrapper
 
 
 def has_stored_round_trips(host: Host) -> bool:
@@ -47,6 +58,12 @@ def test_one_command_on_any_node_removes_a_lost_host(cluster: Cluster) -> None:
     await_true("the stored round-trip times", lambda: has_stored_round_trips(lost))
     lost.kill()
     await_equal(lambda: last.health()["members"], 1)
+    (problem,) = await_true(
+        "the lost host", lambda: json.loads(last.run("members", "--problems", "--json"))
+    )
+    assert (problem["name"], problem["addr"], problem["role"]) == ("lost", lost.address, "member")
+    assert re.search(r"\nlost +\S+ +(unsupervised|down) ", on_terminal(last, "node", "list"))
+    assert on_terminal(last, "node", "list", "--corrosion-compat").startswith("{")
     await_true("the removal", lambda: last.try_run("node", "remove", "lost").returncode == 0)
 
     for host in signer, last:

@@ -1,11 +1,11 @@
 package dev.verdigris.cli;
 
-import dev.verdigris.cli.admin.MembersCommand;
 import dev.verdigris.cli.admin.ActorCommand;
 import dev.verdigris.cli.admin.BridgeCommand;
 import dev.verdigris.cli.admin.ClusterCommand;
 import dev.verdigris.cli.admin.HealthCommand;
 import dev.verdigris.cli.admin.LogCommand;
+import dev.verdigris.cli.admin.MembersCommand;
 import dev.verdigris.cli.admin.PlumtreeCommand;
 import dev.verdigris.cli.admin.ReloadCommand;
 import dev.verdigris.cli.admin.ReloadDictsCommand;
@@ -95,7 +95,7 @@ final class Commands {
               "Monitor and diagnose",
               List.of(
                   Map.entry("members", MembersCommand.class),
-Map.entry("status", StatusCommand.class),
+                  Map.entry("status", StatusCommand.class),
                   Map.entry("health", HealthCommand.class),
                   Map.entry("doctor", DoctorCommand.class),
                   Map.entry("console", ConsoleCommand.class),

@@ -41,7 +41,7 @@ final class ErrorReporter {
             ? String.valueOf(failure.getMessage())
             : "Unknown command '" + command.getCommandSpec().qualifiedName() + " " + word + "'");
     HyphenatedText.advice(failure, arguments).ifPresent(err::println);
-if (!UnmatchedArgumentException.printSuggestions(failure, err)) {
+    if (!UnmatchedArgumentException.printSuggestions(failure, err)) {
       err.println("Try '" + command.getCommandSpec().qualifiedName() + " --help'.");
     }
     err.flush();
@@ -51,7 +51,8 @@ if (!UnmatchedArgumentException.printSuggestions(failure, err)) {
   /// @return the unknown command name, or null if the error has a different cause
   private static @Nullable String unknownCommand(ParameterException failure) {
     if (!(failure instanceof UnmatchedArgumentException unmatched)
-        || unmatched.getUnmatched().isEmpty() || failure.getCommandLine().getSubcommands().isEmpty()) {
+        || unmatched.getUnmatched().isEmpty()
+        || failure.getCommandLine().getSubcommands().isEmpty()) {
       return null;
     }
     String first = unmatched.getUnmatched().getFirst();

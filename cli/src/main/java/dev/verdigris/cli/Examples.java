@@ -75,6 +75,7 @@ final class Examples {
               List.of(
                   "verdigris kv put web/color blue",
                   "verdigris kv get web/color",
+                  "verdigris kv recover --recurse web/",
                   "verdigris kv export web/ > web.json",
                   "verdigris kv import web.json")),
           Map.entry(
@@ -88,8 +89,13 @@ final class Examples {
           Map.entry(
               "join-token",
               List.of("verdigris join-token create --uses 1", "verdigris join-token list")),
-          Map.entry("members", List.of("verdigris members", "verdigris members --problems", "verdigris members web- --state down,left --json")),
-Map.entry("node", List.of("verdigris node list", "verdigris node revoke web-3")),
+          Map.entry(
+              "members",
+              List.of(
+                  "verdigris members",
+                  "verdigris members --problems",
+                  "verdigris members web- --state down,left --json")),
+          Map.entry("node", List.of("verdigris node list", "verdigris node revoke web-3")),
           Map.entry(
               "ca",
               List.of("verdigris ca status", "verdigris ca rotate --ca-key /media/key/ca.key")),

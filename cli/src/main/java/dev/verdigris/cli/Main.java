@@ -1,6 +1,5 @@
 package dev.verdigris.cli;
 
-import picocli.CommandLine.ParseResult;
 import dev.verdigris.cli.agent.LibraryPreloader;
 import dev.verdigris.cli.agent.NodeLauncher;
 import dev.verdigris.cli.support.ApiAddress;
@@ -21,6 +20,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.ScopeType;
 
 /// The `verdigris` command, which parses the command line and runs one subcommand.
@@ -134,7 +134,8 @@ public final class Main extends CommandGroup implements GlobalOptions {
 
   /// Returns the parser for these arguments. Tests replace its output writers.
   static CommandLine commandLine(String[] arguments) {
-    return commandLine(Commands.requiredFor(arguments));
+    return commandLine(Commands.requiredFor(arguments))
+        .setAllowOptionsAsOptionParameters(HyphenatedText.isAttachedToOption(arguments));
   }
 
   /// Returns a parser with only the given top-level commands and their subcommands.
@@ -147,16 +148,16 @@ public final class Main extends CommandGroup implements GlobalOptions {
         .setUsageHelpAutoWidth(true)
         .setCaseInsensitiveEnumValuesAllowed(true)
         .setExecutionStrategy(Main::execute)
-.setParameterExceptionHandler(ErrorReporter::reportUsageError)
+        .setParameterExceptionHandler(ErrorReporter::reportUsageError)
         .setExecutionExceptionHandler(ErrorReporter::reportFailure);
   }
 
   private static int execute(ParseResult parsed) {
-HyphenatedText.rejectAccidentalHelp(parsed);
-return new CommandLine.RunLast().execute(parsed);
-}
+    HyphenatedText.rejectAccidentalHelp(parsed);
+    return new CommandLine.RunLast().execute(parsed);
+  }
 
-@Override
+  @Override
   public Target target() {
     Path file = gateway ? gatewayConfig(config) : config;
     return new Target(CliEnvironment.current(), file, apiAddress, databasePath, adminPath);

@@ -103,25 +103,41 @@ class InspectionCommandsTest {
   }
 
   @Test
-void membersPrintsOneLinePerHost() {
-await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertThat(run("members")).hasLineCount(3).containsPattern("\na +127.0.0.1:\\d+ +alive +20\\S+Z .* member +self\n"));
-}
+  void membersPrintsOneLinePerHost() {
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .untilAsserted(
+            () ->
+                assertThat(run("members"))
+                    .hasLineCount(3)
+                    .containsPattern("\na +127.0.0.1:\\d+ +alive +20\\S+Z .* member +self\n"));
+  }
 
-@ParameterizedTest
-@CsvSource({"A, 1", "127.0, 1", "b, 0", "'--state down,alive', 1", "--state down, 0", "--problems, 0", "--role member, 1", "--role signer, 0", "--release 0.1.0, 0"})
-void membersAppliesAFilter(String filter, int count) {
-assertThat(objects(run("members --json " + filter))).hasSize(count);
-}
+  @ParameterizedTest
+  @CsvSource({
+    "A, 1",
+    "127.0, 1",
+    "b, 0",
+    "'--state down,alive', 1",
+    "--state down, 0",
+    "--problems, 0",
+    "--role member, 1",
+    "--role signer, 0",
+    "--release 0.1.0, 0"
+  })
+  void membersAppliesAFilter(String filter, int count) {
+    assertThat(objects(run("members --json " + filter))).hasSize(count);
+  }
 
-@Test
-void listIsJsonInAPipeAndATableOnRequest() {
-assertThat(run("cluster lag")).startsWith("{").isEqualTo(run("cluster lag --json"));
-assertThat(run("cluster lag --table")).containsPattern("\\(this node\\) +- +0 ");
-assertThat(run("sync lag --table")).containsPattern("\\(total\\) +- +0 ");
-assertThat(run("db conflicts")).isEqualTo("[]\n");
-}
+  @Test
+  void listIsJsonInAPipeAndATableOnRequest() {
+    assertThat(run("cluster lag")).startsWith("{").isEqualTo(run("cluster lag --json"));
+    assertThat(run("cluster lag --table")).containsPattern("\\(this node\\) +- +0 ");
+    assertThat(run("sync lag --table")).containsPattern("\\(total\\) +- +0 ");
+    assertThat(run("db conflicts")).isEqualTo("[]\n");
+  }
 
-@Test
+  @Test
   void digestChangesWithTheRows() {
     String before = run("db digest");
     node.client().transact(List.of(Statement.of("INSERT INTO t VALUES (1)")), null);

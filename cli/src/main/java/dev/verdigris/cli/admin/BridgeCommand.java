@@ -1,17 +1,17 @@
 package dev.verdigris.cli.admin;
 
-import picocli.CommandLine.Mixin;
-import dev.verdigris.cli.support.ListFormat;
-import dev.verdigris.cli.support.ListColumn;
 import dev.verdigris.admin.JsonFields;
 import dev.verdigris.bridge.BridgeRequest;
 import dev.verdigris.cli.output.PrettyJson;
 import dev.verdigris.cli.support.CommandGroup;
+import dev.verdigris.cli.support.ListColumn;
+import dev.verdigris.cli.support.ListFormat;
 import dev.verdigris.jsontree.JsonTree;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -39,10 +39,15 @@ public final class BridgeCommand extends CommandGroup {
   }
 
   @Command(name = "held", description = "List the changes that a bridge holds back.")
-  void held(@Parameters(paramLabel = "NAME", description = "The bridge.") String name, @Mixin ListFormat format) {
-List<@Nullable Object> changes = ask(new BridgeRequest("held", name));
-if (format.isTable()) { printList(ListColumn.fields("change", "row"), changes, "the bridge holds no change back"); }
-else { changes.forEach(each -> printLine(JsonTree.toText(each))); }
+  void held(
+      @Parameters(paramLabel = "NAME", description = "The bridge.") String name,
+      @Mixin ListFormat format) {
+    List<@Nullable Object> changes = ask(new BridgeRequest("held", name));
+    if (format.isTable()) {
+      printList(ListColumn.fields("change", "row"), changes, "the bridge holds no change back");
+    } else {
+      changes.forEach(each -> printLine(JsonTree.toText(each)));
+    }
   }
 
   @Command(name = "release", description = "Apply the changes that a bridge holds back.")

@@ -1,21 +1,19 @@
 package dev.verdigris.cli.admin;
 
-import picocli.CommandLine.Mixin;
-import dev.verdigris.cli.support.ListFormat;
-import dev.verdigris.cli.support.ListColumn;
 import dev.verdigris.admin.AdminCommand;
 import dev.verdigris.admin.BasicCommand;
 import dev.verdigris.admin.JsonFields;
 import dev.verdigris.cli.support.CommandFailedException;
 import dev.verdigris.cli.support.CommandGroup;
-import java.util.ArrayList;
+import dev.verdigris.cli.support.ListColumn;
+import dev.verdigris.cli.support.ListFormat;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /// The `cluster` command, which inspects and changes a node's cluster membership.
@@ -31,9 +29,9 @@ public final class ClusterCommand extends CommandGroup {
       name = "members",
       description = "List the other nodes that are up, with their names and releases.")
   void members(@Mixin ListFormat format) {
-boolean hasMembers;
-if (format.isTable()) {
-List<Map<?, ?>> members = byName(ask(BasicCommand.MEMBERS));
+    boolean hasMembers;
+    if (format.isTable()) {
+      List<Map<?, ?>> members = byName(ask(BasicCommand.MEMBERS));
       printTable(
           List.of("name", "release", "address", "actor"),
           members,
@@ -44,21 +42,39 @@ List<Map<?, ?>> members = byName(ask(BasicCommand.MEMBERS));
                   JsonFields.at(each, "state", "addr"),
                   each.get("id")));
       hasMembers = !members.isEmpty();
-} else { hasMembers = send(BasicCommand.MEMBERS); }
-if (!hasMembers) { printHint("verdigris: no other node is up; if you expected one, run `verdigris doctor` to find out why it is unreachable"); }
-}
+    } else {
+      hasMembers = send(BasicCommand.MEMBERS);
+    }
+    if (!hasMembers) {
+      printHint(
+          "verdigris: no other node is up; if you expected one, run `verdigris doctor` to find out"
+              + " why it is unreachable");
+    }
+  }
 
-private static List<Map<?, ?>> byName(List<@Nullable Object> members) {
-return JsonFields.objects(members).stream().sorted(Comparator.comparing(each -> JsonFields.text(each, "name"))).toList();
-}
+  private static List<Map<?, ?>> byName(List<@Nullable Object> members) {
+    return JsonFields.objects(members).stream()
+        .sorted(Comparator.comparing(each -> JsonFields.text(each, "name")))
+        .toList();
+  }
 
   @Command(
       name = "membership-states",
       description = "List all known nodes, including those that are down.")
   void membershipStates(@Mixin ListFormat format) {
-if (!format.isTable()) { send(BasicCommand.MEMBERSHIP_STATES); return; }
-printList(List.of(ListColumn.at("name", "name"), ListColumn.at("address", "id", "addr"), ListColumn.at("state", "state"), ListColumn.at("actor", "id", "id")), byName(ask(BasicCommand.MEMBERSHIP_STATES)), "this node knows no other node");
-}
+    if (!format.isTable()) {
+      send(BasicCommand.MEMBERSHIP_STATES);
+      return;
+    }
+    printList(
+        List.of(
+            ListColumn.at("name", "name"),
+            ListColumn.at("address", "id", "addr"),
+            ListColumn.at("state", "state"),
+            ListColumn.at("actor", "id", "id")),
+        byName(ask(BasicCommand.MEMBERSHIP_STATES)),
+        "this node knows no other node");
+  }
 
   @Command(
       name = "lag",
@@ -67,9 +83,15 @@ printList(List.of(ListColumn.at("name", "name"), ListColumn.at("address", "id", 
             + " it."
       })
   void lag(@Mixin ListFormat format) {
-List<ListColumn> columns = List.of(new ListColumn("name", row -> row.containsKey("id") ? row.get("name") : "(this node)"), ListColumn.at("address", "addr"), ListColumn.at("versions", "versions"), ListColumn.at("seconds", "seconds"), ListColumn.at("reported_seconds_ago", "told_seconds_ago"));
-sendAndPrintList(BasicCommand.CLUSTER_LAG, format, columns, "the node reports no lag");
-}
+    List<ListColumn> columns =
+        List.of(
+            new ListColumn("name", row -> row.containsKey("id") ? row.get("name") : "(this node)"),
+            ListColumn.at("address", "addr"),
+            ListColumn.at("versions", "versions"),
+            ListColumn.at("seconds", "seconds"),
+            ListColumn.at("reported_seconds_ago", "told_seconds_ago"));
+    sendAndPrintList(BasicCommand.CLUSTER_LAG, format, columns, "the node reports no lag");
+  }
 
   @Command(name = "rejoin", description = "Rejoin the cluster with a new membership identity.")
   void rejoin() {

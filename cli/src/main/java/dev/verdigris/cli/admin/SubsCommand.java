@@ -1,13 +1,13 @@
 package dev.verdigris.cli.admin;
 
-import picocli.CommandLine.Mixin;
-import dev.verdigris.cli.support.ListFormat;
-import dev.verdigris.cli.support.ListColumn;
 import dev.verdigris.admin.AdminCommand;
 import dev.verdigris.admin.BasicCommand;
 import dev.verdigris.cli.support.CommandGroup;
+import dev.verdigris.cli.support.ListColumn;
+import dev.verdigris.cli.support.ListFormat;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// The `subs` command, which inspects a node's live queries.
@@ -17,8 +17,12 @@ public final class SubsCommand extends CommandGroup {
 
   @Command(name = "list", description = "List the live queries and their cost.")
   void list(@Mixin ListFormat format) {
-sendAndPrintList(BasicCommand.LIST_LIVE_QUERIES, format, ListColumn.fields("hash", "rows", "followers", "strategy", "ms_per_sec_cost", "sql"), "the node has no live query");
-}
+    sendAndPrintList(
+        BasicCommand.LIST_LIVE_QUERIES,
+        format,
+        ListColumn.fields("hash", "rows", "followers", "strategy", "ms_per_sec_cost", "sql"),
+        "the node has no live query");
+  }
 
   @Command(name = "info", description = "Show the details of one live query.")
   void info(

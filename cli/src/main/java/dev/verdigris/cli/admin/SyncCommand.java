@@ -1,13 +1,13 @@
 package dev.verdigris.cli.admin;
 
-import picocli.CommandLine.Mixin;
-import java.util.List;
-import dev.verdigris.cli.support.ListFormat;
-import dev.verdigris.cli.support.ListColumn;
 import dev.verdigris.admin.AdminCommand;
 import dev.verdigris.admin.BasicCommand;
 import dev.verdigris.cli.support.CommandGroup;
+import dev.verdigris.cli.support.ListColumn;
+import dev.verdigris.cli.support.ListFormat;
+import java.util.List;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -31,9 +31,15 @@ public final class SyncCommand extends CommandGroup {
         "Show how many known versions the node is missing and for how long, in total and per actor."
       })
   void lag(@Mixin ListFormat format) {
-List<ListColumn> columns = List.of(new ListColumn("name", row -> row.containsKey("actor_id") ? row.get("name") : "(total)"), ListColumn.at("actor", "actor_id"), ListColumn.at("versions", "versions"), ListColumn.at("seconds", "seconds"));
-sendAndPrintList(BasicCommand.SYNC_LAG, format, columns, "the node reports no lag");
-}
+    List<ListColumn> columns =
+        List.of(
+            new ListColumn(
+                "name", row -> row.containsKey("actor_id") ? row.get("name") : "(total)"),
+            ListColumn.at("actor", "actor_id"),
+            ListColumn.at("versions", "versions"),
+            ListColumn.at("seconds", "seconds"));
+    sendAndPrintList(BasicCommand.SYNC_LAG, format, columns, "the node reports no lag");
+  }
 
   @Command(
       name = "check-bookie-consistency",

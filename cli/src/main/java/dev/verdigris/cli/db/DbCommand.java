@@ -1,15 +1,15 @@
 package dev.verdigris.cli.db;
 
-import dev.verdigris.cli.support.ListFormat;
-import picocli.CommandLine.Mixin;
-import java.util.stream.Collectors;
-import java.util.Map;
-import java.util.stream.Stream;
-import java.util.ArrayList;
-import dev.verdigris.cli.support.ListColumn;
 import dev.verdigris.admin.BasicCommand;
 import dev.verdigris.cli.support.CommandGroup;
+import dev.verdigris.cli.support.ListColumn;
+import dev.verdigris.cli.support.ListFormat;
+import java.util.ArrayList;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// The `db` command, which inspects and maintains a node's database.
@@ -43,15 +43,24 @@ public final class DbCommand extends CommandGroup {
           "List the rows that violate a schema constraint, and the writes that were discarded,"
               + " because of concurrent writes on several nodes.")
   void conflicts(@Mixin ListFormat format) {
-var columns = new ArrayList<>(ListColumn.fields("since", "kind", "table_name", "key", "columns", "value"));
-columns.add(new ListColumn("cause", DbCommand::causeOf));
-sendAndPrintList(BasicCommand.CONFLICTS, format, columns, "no row is in conflict, and no write was discarded");
-}
+    var columns =
+        new ArrayList<>(
+            ListColumn.fields("since", "kind", "table_name", "key", "columns", "value"));
+    columns.add(new ListColumn("cause", DbCommand::causeOf));
+    sendAndPrintList(
+        BasicCommand.CONFLICTS,
+        format,
+        columns,
+        "no row is in conflict, and no write was discarded");
+  }
 
-/// Returns what has discarded a write, or the other row of a conflict.
-private static String causeOf(Map<?, ?> conflict) {
-return Stream.of("cause", "winner_value", "other_table", "other_key").flatMap(field -> Stream.ofNullable(conflict.get(field))).map(String::valueOf).collect(Collectors.joining(": "));
-}
+  /// Returns what has discarded a write, or the other row of a conflict.
+  private static String causeOf(Map<?, ?> conflict) {
+    return Stream.of("cause", "winner_value", "other_table", "other_key")
+        .flatMap(field -> Stream.ofNullable(conflict.get(field)))
+        .map(String::valueOf)
+        .collect(Collectors.joining(": "));
+  }
 
   @Command(
       name = "digest",

@@ -57,7 +57,8 @@ final class DbRecoverCommand extends CliCommand implements Callable<Integer> {
     if (!Files.exists(backup) || Files.isDirectory(backup)) {
       DatabaseFile.requireReadableBackup(backup); // reports the cause
     }
-    var request = new RecoverRows(backup.toAbsolutePath().toString(), table, where, isDryRun);
+    var request =
+        new RecoverRows(backup.toAbsolutePath().toString(), table, where, isDryRun, false);
     try (var progress = new StageProgress(err());
         AdminClient admin = target().admin()) {
       request.send(admin, _ -> {}, reply -> show(reply, progress));

@@ -1,12 +1,12 @@
 package dev.verdigris.cli.doctor;
 
-import org.jspecify.annotations.Nullable;
-import dev.verdigris.cli.sql.TerminalText;
-import dev.verdigris.cli.output.TimeText;
 import dev.verdigris.backup.component.LatestBackup;
+import dev.verdigris.cli.output.TimeText;
+import dev.verdigris.cli.sql.TerminalText;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// Checks that a node's scheduled backups succeed, and that something deletes the old ones.
 public final class BackupChecks {
@@ -32,26 +32,45 @@ public final class BackupChecks {
             && (!backup.has("made_at")
                 || backup.text("failed_at").compareTo(backup.text("made_at")) > 0);
     // A small disk must not fail the health checks of an operator who has not asked for backups.
-boolean isDefault = backup.has("default_folder") && backup.flag("default_folder");
-return isFailing ? List.of(new Finding(isDefault ? Finding.Level.NOTICE : Finding.Level.FAULT,
+    boolean isDefault = backup.has("default_folder") && backup.flag("default_folder");
+    return isFailing
+        ? List.of(
+            new Finding(
+                isDefault ? Finding.Level.NOTICE : Finding.Level.FAULT,
                 "the scheduled backup failed: "
                     + backup.text("failed_reason")
                     + (backup.has("made_at")
                         ? "; the last successful backup was at " + backup.text("made_at")
                         : "; no earlier backup is known"),
-                (isDefault ? "check db.default_backup_folder" : "check the destination configured in [backup]") + "; the node retries automatically"))
+                (isDefault
+                        ? "check db.default_backup_folder"
+                        : "check the destination configured in [backup]")
+                    + "; the node retries automatically"))
         : retention(backup);
   }
 
   /// Reports a cluster in which no node has recently made a scheduled backup.
-static List<Finding> ofCluster(@Nullable LatestBackup latest, Instant now) {
-if (latest == null) {
-return List.of(Finding.notice("the cluster has no recent backup that this node knows of", "add [backup] to one node (docs/operations/backup.md); backups by `verdigris backup` or by release 0.6.0 are not reported"));
-}
-return latest.isOverdue(now) ? List.of(Finding.notice("the cluster has no recent backup: " + TerminalText.visible(latest.node()) + " made the last known one at " + TimeText.of(latest.madeAt()), "run `verdigris doctor` on that node or, if it is gone, add [backup] to another (docs/operations/backup.md)")) : List.of();
-}
+  static List<Finding> ofCluster(@Nullable LatestBackup latest, Instant now) {
+    if (latest == null) {
+      return List.of(
+          Finding.notice(
+              "the cluster has no recent backup that this node knows of",
+              "add [backup] to one node (docs/operations/backup.md); backups by `verdigris backup`"
+                  + " or by release 0.6.0 are not reported"));
+    }
+    return latest.isOverdue(now)
+        ? List.of(
+            Finding.notice(
+                "the cluster has no recent backup: "
+                    + TerminalText.visible(latest.node())
+                    + " made the last known one at "
+                    + TimeText.of(latest.madeAt()),
+                "run `verdigris doctor` on that node or, if it is gone, add [backup] to another"
+                    + " (docs/operations/backup.md)"))
+        : List.of();
+  }
 
-private static List<Finding> retention(AdminResponse backup) {
+  private static List<Finding> retention(AdminResponse backup) {
     return backup.has("retention_failed_reason")
         ? List.of(
             Finding.notice(

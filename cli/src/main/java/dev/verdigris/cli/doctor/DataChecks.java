@@ -108,7 +108,6 @@ public final class DataChecks {
                   : "close programs that have the database file open, then run `verdigris db"
                       + " checkpoint`"));
     }
-    
   }
 
   private void checkSchema(AdminResponse schema) {

@@ -1,18 +1,18 @@
 package dev.verdigris.cli.doctor;
 
-import dev.verdigris.backup.component.LatestBackup;
-import dev.verdigris.cli.support.Hosts;
 import dev.verdigris.admin.AdminRequest;
 import dev.verdigris.admin.BasicCommand;
 import dev.verdigris.admin.StatementsRequest;
 import dev.verdigris.agent.users.UserRequest;
 import dev.verdigris.backup.component.BackupSection;
+import dev.verdigris.backup.component.LatestBackup;
 import dev.verdigris.bridge.BridgeConfig;
 import dev.verdigris.cli.db.DbCheckCommand;
 import dev.verdigris.cli.output.PrettyJson;
 import dev.verdigris.cli.output.StageProgress;
 import dev.verdigris.cli.support.CliCommand;
 import dev.verdigris.cli.support.CommandFailedException;
+import dev.verdigris.cli.support.Hosts;
 import dev.verdigris.cli.support.Target;
 import dev.verdigris.client.AdminClient;
 import dev.verdigris.client.ClientException;
@@ -158,12 +158,12 @@ public final class DoctorCommand extends CliCommand implements Callable<Integer>
       }
       AdminResponse stats = send(admin, BasicCommand.STATS).getFirst();
       checkPeers(admin, stats, new HostNames(Hosts.ifAvailable(target)));
-findings.addAll(RecentChecks.examine(stats));
+      findings.addAll(RecentChecks.examine(stats));
       AdminResponse queries = send(admin, BasicCommand.LIST_LIVE_QUERIES).getFirst();
       AdminResponse schema = send(admin, BasicCommand.SCHEMA_STATE).getFirst();
       findings.addAll(DataChecks.examine(stats.at("store"), schema, queries.list()));
       checkBackups(admin, stats);
-checkClusterBackup(target);
+      checkClusterBackup(target);
       if (stats.has("memory")) { // 0.2.0 has no memory plan
         checkMemory(stats.at("memory"));
       }
@@ -204,7 +204,8 @@ checkClusterBackup(target);
         PeerChecks.examine(
             stats,
             send(admin, BasicCommand.CLUSTER_LAG),
-            unreached.stream().filter(peer -> !replaceable.contains(peer)).toList(), names));
+            unreached.stream().filter(peer -> !replaceable.contains(peer)).toList(),
+            names));
     findings.addAll(replaceable.examine(unreached, names));
   }
 
@@ -231,15 +232,19 @@ checkClusterBackup(target);
   }
 
   private void checkClusterBackup(Target target) {
-try (AdminClient admin = target.admin()) {
-LatestBackup latest = BackupSection.LATEST.send(admin).stream().map(LatestBackup::fromJson).findFirst().orElse(null);
-findings.addAll(BackupChecks.ofCluster(latest, Instant.now()));
-} catch (ClientException _) {
-// A 0.6.0 node rejects the request, and closes this connection.
-}
-}
+    try (AdminClient admin = target.admin()) {
+      LatestBackup latest =
+          BackupSection.LATEST.send(admin).stream()
+              .map(LatestBackup::fromJson)
+              .findFirst()
+              .orElse(null);
+      findings.addAll(BackupChecks.ofCluster(latest, Instant.now()));
+    } catch (ClientException _) {
+      // A 0.6.0 node rejects the request, and closes this connection.
+    }
+  }
 
-private void checkMemory(AdminResponse memory) {
+  private void checkMemory(AdminResponse memory) {
     String fix =
         "raise VERDIGRIS_MEMORY_LIMIT_MIB or the container's limit, or lower -Xmx,"
             + " db.cache_size_kib or limits.memory_mib";

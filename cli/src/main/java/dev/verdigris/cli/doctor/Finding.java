@@ -1,8 +1,9 @@
 package dev.verdigris.cli.doctor;
 
 import dev.verdigris.cli.sql.TerminalText;
-import java.util.stream.Collectors;
 import java.util.List;
+import java.util.stream.Collectors;
+
 /// A current or impending problem that `doctor` found.
 ///
 /// @param problem the problem and its cause
@@ -10,7 +11,7 @@ import java.util.List;
 public record Finding(Level level, String problem, String fix) {
   private static final int NAMES_SHOWN_MAX = 5;
 
-public enum Level {
+  public enum Level {
     /// The problem is causing harm now.
     FAULT,
     /// The condition may be intentional, or may cause harm later.
@@ -26,11 +27,18 @@ public enum Level {
   }
 
   /// Returns the first few names in order, and the number of the others.
-static String some(List<String> names) {
-return names.stream().sorted().limit(NAMES_SHOWN_MAX).map(TerminalText::visible).collect(Collectors.joining(", ")) + (names.size() > NAMES_SHOWN_MAX ? " and " + (names.size() - NAMES_SHOWN_MAX) + " more" : "");
-}
+  static String some(List<String> names) {
+    return names.stream()
+            .sorted()
+            .limit(NAMES_SHOWN_MAX)
+            .map(TerminalText::visible)
+            .collect(Collectors.joining(", "))
+        + (names.size() > NAMES_SHOWN_MAX
+            ? " and " + (names.size() - NAMES_SHOWN_MAX) + " more"
+            : "");
+  }
 
-static String count(long number, String singular, String plural) {
+  static String count(long number, String singular, String plural) {
     return number + " " + (number == 1 ? singular : plural);
   }
 }

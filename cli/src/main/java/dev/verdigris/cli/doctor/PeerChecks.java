@@ -1,7 +1,7 @@
 package dev.verdigris.cli.doctor;
 
-import dev.verdigris.admin.JsonFields;
 import dev.verdigris.admin.HostReply;
+import dev.verdigris.admin.JsonFields;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -22,12 +22,18 @@ final class PeerChecks {
 
   private final HostNames names;
 
-private PeerChecks(HostNames names) { this.names = names; }
+  private PeerChecks(HostNames names) {
+    this.names = names;
+  }
 
   /// @param stats the response to `"Stats"`
   /// @param lags the response to `{"Cluster":"Lag"}`: this node's lag, followed by each member's
   /// @param unreached the response to `{"Cluster":"Unreached"}`
-  static List<Finding> examine(AdminResponse stats, List<AdminResponse> lags, List<AdminResponse> unreached, HostNames names) {
+  static List<Finding> examine(
+      AdminResponse stats,
+      List<AdminResponse> lags,
+      List<AdminResponse> unreached,
+      HostNames names) {
     var checks = new PeerChecks(names);
     checks.checkConnections(stats, liveMembersFirst(unreached, lags));
     checks.checkMembership(stats.at("membership"));
@@ -61,7 +67,8 @@ private PeerChecks(HostNames names) { this.names = names; }
     for (AdminResponse peer : lasting.stream().limit(REPORTED_PEERS_MAX).toList()) {
       findings.add(
           Finding.fault(
-              names.at(peer.text("addr")) + " has been unreachable for "
+              names.at(peer.text("addr"))
+                  + " has been unreachable for "
                   + peer.number("seconds")
                   + " s: "
                   + peer.text("why"),
@@ -91,7 +98,7 @@ private PeerChecks(HostNames names) { this.names = names; }
   }
 
   private void checkMembership(AdminResponse members) {
-    
+
     long down = members.number("missed"); // excludes members that left gracefully
     boolean isIsolated = down > 0 && members.number("alive") == 0;
     if (isIsolated) {
@@ -108,9 +115,14 @@ private PeerChecks(HostNames names) { this.names = names; }
                   + " for good with `verdigris node remove NAME`"));
     }
     List<String> flapping = names.matching(HostReply::isFlapping);
-if (!flapping.isEmpty()) {
-findings.add(Finding.fault(Finding.count(flapping.size(), "member is", "members are") + " flapping between up and down: " + Finding.some(flapping), "check the log, memory and network there; this finding ends after 2 stable minutes"));
-}
+    if (!flapping.isEmpty()) {
+      findings.add(
+          Finding.fault(
+              Finding.count(flapping.size(), "member is", "members are")
+                  + " flapping between up and down: "
+                  + Finding.some(flapping),
+              "check the log, memory and network there; this finding ends after 2 stable minutes"));
+    }
     // Probes of members that are gone also raise the score, although this node is not slow.
     boolean hasLostAllMembers =
         members.number("alive") == 0 && members.number("suspected") + members.number("down") > 0;
@@ -120,12 +132,13 @@ findings.add(Finding.fault(Finding.count(flapping.size(), "member is", "members 
               "this node responds too slowly to its peers",
               "check the host for CPU contention and swapping"));
     }
-    }
+  }
 
-private String describeDown(long count) {
-List<String> down = names.down();
-return Finding.count(Math.max(count, down.size()), "member is down", "members are down") + (down.isEmpty() ? "" : ": " + Finding.some(down));
-}
+  private String describeDown(long count) {
+    List<String> down = names.down();
+    return Finding.count(Math.max(count, down.size()), "member is down", "members are down")
+        + (down.isEmpty() ? "" : ": " + Finding.some(down));
+  }
 
   private void checkClocks(AdminResponse clocks) {
     if (clocks.flag("ours_unset") || clocks.flag("ours_wrong")) {
@@ -137,15 +150,17 @@ return Finding.count(Math.max(count, down.size()), "member is down", "members ar
                       : "it differs from the clocks of most other nodes"),
               "synchronize the clock with NTP (`timedatectl`)"));
     } else if (clocks.number("ahead") + clocks.number("behind") > 0) {
-List<String> actors = JsonFields.texts(clocks.json(), "actors");
-List<String> skewed = names.matching(host -> actors.contains(host.id()));
+      List<String> actors = JsonFields.texts(clocks.json(), "actors");
+      List<String> skewed = names.matching(host -> actors.contains(host.id()));
       findings.add(
           Finding.fault(
               "peer clocks differ from this node's by more than 10 s: "
                   + clocks.number("ahead")
                   + " ahead, "
                   + clocks.number("behind")
-                  + " behind" + (skewed.isEmpty() ? "" : " (" + Finding.some(skewed) + ")"), "synchronize their clocks with NTP"));
+                  + " behind"
+                  + (skewed.isEmpty() ? "" : " (" + Finding.some(skewed) + ")"),
+              "synchronize their clocks with NTP"));
     }
   }
 
@@ -178,8 +193,6 @@ List<String> skewed = names.matching(host -> actors.contains(host.id()));
                 + " s",
             "run `verdigris doctor` on that node"));
   }
-
-  
 
   private void checkRetention(AdminResponse deletions) {
     if (deletions.has("keeps_growing") && deletions.flag("keeps_growing")) {

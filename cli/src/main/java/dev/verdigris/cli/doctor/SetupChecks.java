@@ -1,7 +1,6 @@
 package dev.verdigris.cli.doctor;
 
 import dev.verdigris.admin.JsonFields;
-import dev.verdigris.cli.sql.TerminalText;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.OpenMode;
 import dev.verdigris.sqlite.SqliteException;
@@ -16,7 +15,6 @@ import java.util.stream.Collectors;
 
 /// Checks for unfinished work that does no harm yet: an upgrade, a second signer, and replicating tables.
 final class SetupChecks {
-  
 
   private SetupChecks() {}
 
@@ -41,7 +39,8 @@ final class SetupChecks {
     return List.of(
         Finding.notice(
             "an upgrade is unfinished: " + own + " runs on this node; " + list,
-            "install the same release on all hosts (docs/operations/upgrade.md); `verdigris members` lists them"));
+            "install the same release on all hosts (docs/operations/upgrade.md); `verdigris"
+                + " members` lists them"));
   }
 
   /// @param certified the response to `{"Pki":"ListNodes"}`
@@ -87,6 +86,4 @@ final class SetupChecks {
                 "if other nodes need the rows, replicate each table"
                     + " (docs/guides/schema.md#replicate-a-local-table)"));
   }
-
-  
 }

@@ -50,7 +50,8 @@ final class ExportFormat {
       throws InvalidDefinitionException {
     var fields = new TreeMap<String, @Nullable Object>(String.CASE_INSENSITIVE_ORDER);
     fields.putAll(JsonFields.entries(element));
-    if (!(fields.get("key") instanceof String key) || !(fields.containsKey("value") || KvEntry.isFolder(key))) {
+    if (!(fields.get("key") instanceof String key)
+        || !(fields.containsKey("value") || KvEntry.isFolder(key))) {
       throw new InvalidDefinitionException("expected an object with the strings key and value");
     }
     var entry =

@@ -1,10 +1,10 @@
 package dev.verdigris.cli.kv;
 
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 import dev.verdigris.cli.sql.TerminalText;
 import dev.verdigris.cli.support.CommandFailedException;
 import dev.verdigris.cli.support.CommandGroup;
+import dev.verdigris.cli.support.ListColumn;
+import dev.verdigris.discovery.admin.DeletedKeysRequest;
 import dev.verdigris.discovery.definition.InvalidDefinitionException;
 import dev.verdigris.node.files.TextFile;
 import java.io.IOException;
@@ -16,14 +16,21 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// The `kv` command.
-@Command(name = "kv", description = "Read, write, export and import the keys of the KV store.")
+@Command(
+    name = "kv",
+    description = "Read, write, recover, export and import the keys of the KV store.",
+    subcommands = KvRecoverCommand.class)
 public final class KvCommand extends CommandGroup {
+  static final List<ListColumn> DELETED_COLUMNS = ListColumn.fields("deleted_at", "key");
+
   KvCommand() {}
 
   @Command(name = "get", description = "Print the value of a key, and a line break.")
@@ -53,7 +60,12 @@ public final class KvCommand extends CommandGroup {
       @Parameters(index = "0", paramLabel = "KEY", description = "The key.") String key,
       @Parameters(
               index = "1",
-              paramLabel = "VALUE", arity = "0..1", description = "The value, @FILE for the content of a file, or - for standard input. A key that ends in / needs none.") @Nullable String given,
+              paramLabel = "VALUE",
+              arity = "0..1",
+              description =
+                  "The value, @FILE for the content of a file, or - for standard input. A key that"
+                      + " ends in / needs none.")
+          @Nullable String given,
       @Option(names = "--base64", description = "Decode the value from Base64.") boolean isBase64,
       @Option(
               names = "--flags",
@@ -63,10 +75,13 @@ public final class KvCommand extends CommandGroup {
           String flags)
       throws IOException {
     if (given == null && !KvEntry.isFolder(key)) {
-throw usageError("put", "The value is missing; only a key that ends in / needs none. If the value looks like an option, put `--` in front of it");
-}
-String value = Objects.requireNonNullElse(given, "");
-byte[] bytes =
+      throw usageError(
+          "put",
+          "The value is missing; only a key that ends in / needs none. If the value looks like an"
+              + " option, put `--` in front of it");
+    }
+    String value = Objects.requireNonNullElse(given, "");
+    byte[] bytes =
         value.equals("-") || value.startsWith("@")
             ? read(value)
             : value.getBytes(StandardCharsets.UTF_8);
@@ -112,8 +127,22 @@ byte[] bytes =
               arity = "0..1",
               defaultValue = "",
               description = "List only the keys that start with this.")
-          String prefix) {
-    table().forEachKey(KvEntry.normalize(prefix), key -> printLine(TerminalText.visible(key)));
+          String prefix,
+      @Option(
+              names = "--deleted",
+              description =
+                  "List the deleted keys that `kv recover` can bring back, with the time of each"
+                      + " deletion.")
+          boolean isDeleted) {
+    String normalized = KvEntry.normalize(prefix);
+    if (isDeleted) {
+      printList(
+          DELETED_COLUMNS,
+          ask(new DeletedKeysRequest(DeletedKeysRequest.Action.LIST, normalized, true, null)),
+          "this node has no record of such a deletion");
+    } else {
+      table().forEachKey(normalized, key -> printLine(TerminalText.visible(key)));
+    }
   }
 
   @Command(
@@ -185,7 +214,7 @@ byte[] bytes =
     return bytes;
   }
 
-  private static String keys(long count) {
+  static String keys(long count) {
     return count + (count == 1 ? " key" : " keys");
   }
 

@@ -14,9 +14,11 @@ record KvEntry(String key, byte[] value, long flags) {
   }
 
   /// Returns whether a key only groups others, and so needs no value.
-static boolean isFolder(String key) { return key.endsWith("/"); }
+  static boolean isFolder(String key) {
+    return key.endsWith("/");
+  }
 
-/// Returns why the Consul API would reject the entry, or null.
+  /// Returns why the Consul API would reject the entry, or null.
   @Nullable String problem() {
     if (key.isEmpty()) {
       return "the key is empty";

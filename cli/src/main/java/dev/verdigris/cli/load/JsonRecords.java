@@ -1,8 +1,8 @@
 package dev.verdigris.cli.load;
 
-import dev.verdigris.json.JsonTrees;
 import dev.verdigris.cli.load.InputRecord.Blank;
 import dev.verdigris.cli.load.InputRecord.Json;
+import dev.verdigris.json.JsonTrees;
 import java.io.Reader;
 import java.io.StringWriter;
 import java.util.ArrayList;
@@ -82,8 +82,7 @@ final class JsonRecords implements RecordReader {
     } catch (JacksonException malformed) {
       var at = malformed.getLocation() == null ? json.currentLocation() : malformed.getLocation();
       // Remove references to the parser's settings, which mean nothing to users.
-      String detail =
-          JsonTrees.reasonOf(malformed);
+      String detail = JsonTrees.reasonOf(malformed);
       throw LoadException.inLine(
           at.getLineNr(),
           "invalid JSON at character "

@@ -1,11 +1,11 @@
 package dev.verdigris.cli.security;
 
-import dev.verdigris.json.JsonTrees;
 import dev.verdigris.access.Policy;
 import dev.verdigris.access.PolicyDocument;
 import dev.verdigris.cli.support.CommandFailedException;
 import dev.verdigris.discovery.definition.FileSyntax;
 import dev.verdigris.discovery.definition.InvalidDefinitionException;
+import dev.verdigris.json.JsonTrees;
 import dev.verdigris.node.files.TextFile;
 import dev.verdigris.node.files.TextFileException;
 import java.nio.file.Path;

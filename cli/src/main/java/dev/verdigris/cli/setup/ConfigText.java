@@ -117,11 +117,14 @@ record ConfigText(
   }
 
   String withDefaultBackups(String text) {
-String setting = "# Receives daily backups, unless [backup] specifies another destination.\ndefault_backup_folder = " + quote(layout.backups());
-return text.replace("\n\n[api]\n", "\n" + setting + "\n\n[api]\n");
-}
+    String setting =
+        "# Receives daily backups, unless [backup] specifies another destination.\n"
+            + "default_backup_folder = "
+            + quote(layout.backups());
+    return text.replace("\n\n[api]\n", "\n" + setting + "\n\n[api]\n");
+  }
 
-String withApi(String text) {
+  String withApi(String text) {
     return set(text, "api", "bind_addr", quote(api));
   }
 

@@ -1,6 +1,5 @@
 package dev.verdigris.cli.setup;
 
-import dev.verdigris.config.BackupConfig;
 import dev.verdigris.admin.BasicCommand;
 import dev.verdigris.agent.Agent;
 import dev.verdigris.agent.AgentException;
@@ -13,6 +12,7 @@ import dev.verdigris.cli.support.Target;
 import dev.verdigris.client.AdminClient;
 import dev.verdigris.client.ClientException;
 import dev.verdigris.component.HttpUrls;
+import dev.verdigris.config.BackupConfig;
 import dev.verdigris.config.Config;
 import dev.verdigris.config.ConfigException;
 import dev.verdigris.discovery.frontend.DiscoveryConfig;
@@ -218,7 +218,12 @@ final class HostSetup {
   /// @param signer the one that admitted this node
   /// @param keepsIdentity whether such a file already has the node's name and addresses
   /// @param makesBackups whether a new file enables the default backups
-void writeConfig(ConfigText config, Endpoint signer, List<Endpoint> peers, boolean keepsIdentity, boolean makesBackups)
+  void writeConfig(
+      ConfigText config,
+      Endpoint signer,
+      List<Endpoint> peers,
+      boolean keepsIdentity,
+      boolean makesBackups)
       throws IOException, TlsException {
     if (!Files.exists(layout.adminToken())) {
       var secret = new byte[TOKEN_BYTES];
@@ -232,7 +237,7 @@ void writeConfig(ConfigText config, Endpoint signer, List<Endpoint> peers, boole
     boolean isGenerated = isConfigGenerated();
     String fresh = regional == null ? config.render() : regional.gatewayConfig(config);
     fresh = makesBackups ? config.withDefaultBackups(fresh) : fresh;
-String text = isGenerated ? configText() : fresh;
+    String text = isGenerated ? configText() : fresh;
     text = isGenerated && keepsIdentity ? text : config.withIdentity(text);
     text = target.apiAddress() == null ? text : config.withApi(text);
     text =
@@ -260,9 +265,14 @@ String text = isGenerated ? configText() : fresh;
       writePublic(layout.config(), text.getBytes(StandardCharsets.UTF_8));
     }
     report("Wrote " + layout.config() + ". The admin token is in " + layout.adminToken() + ".");
-if (makesBackups && !isGenerated) {
-report("This host keeps up to " + BackupConfig.KEEP + " daily backups in " + layout.backups() + ", unless backup.folder or [backup.s3] sends them elsewhere.");
-}
+    if (makesBackups && !isGenerated) {
+      report(
+          "This host keeps up to "
+              + BackupConfig.KEEP
+              + " daily backups in "
+              + layout.backups()
+              + ", unless backup.folder or [backup.s3] sends them elsewhere.");
+    }
   }
 
   /// Writes the settings for `--from-consul` if they are missing, and returns whether it did.

@@ -277,7 +277,8 @@ public final class JoinCommand implements Callable<Integer> {
     } else {
       ConfigText config = setup.prepare(node, force);
       Enrollment.Admission admission = admit(setup.layout().pki(), node, token, database);
-      setup.writeConfig(config, admission.signer(), admission.peers(), node.equals(previous), false);
+      setup.writeConfig(
+          config, admission.signer(), admission.peers(), node.equals(previous), false);
     }
     setup.report(
         "Received a certificate for the node " + node.name() + " at " + node.endpoint() + ".");

@@ -1,8 +1,8 @@
 package dev.verdigris.cli.setup;
 
-import dev.verdigris.cli.support.ListFormat;
-import dev.verdigris.cli.support.ListColumn;
 import dev.verdigris.cli.support.CommandGroup;
+import dev.verdigris.cli.support.ListColumn;
+import dev.verdigris.cli.support.ListFormat;
 import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.pki.JoinToken;
 import dev.verdigris.pki.PkiException;
@@ -57,8 +57,12 @@ public final class JoinTokenCommand extends CommandGroup {
 
   @Command(name = "list", description = "List the tokens that can still be used.")
   void list(@Mixin ListFormat format) {
-sendAndPrintList(new PkiRequest.ListTokens(), format, ListColumn.fields("id", "expires", "uses_left", "replace", "signer"), "no join token is active");
-}
+    sendAndPrintList(
+        new PkiRequest.ListTokens(),
+        format,
+        ListColumn.fields("id", "expires", "uses_left", "replace", "signer"),
+        "no join token is active");
+  }
 
   @Command(name = "revoke", description = "Make a token unusable. Nodes that joined with it stay.")
   void revoke(

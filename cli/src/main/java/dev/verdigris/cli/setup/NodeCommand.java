@@ -1,18 +1,18 @@
 package dev.verdigris.cli.setup;
 
-import dev.verdigris.admin.JsonFields;
-import dev.verdigris.cli.support.Hosts;
-import dev.verdigris.cli.support.ListFormat;
-import picocli.CommandLine.Mixin;
-import java.util.ArrayList;
-import java.util.HashMap;
-import dev.verdigris.cli.support.ListColumn;
 import dev.verdigris.admin.AdminCommand;
+import dev.verdigris.admin.JsonFields;
 import dev.verdigris.cli.support.CommandGroup;
+import dev.verdigris.cli.support.Hosts;
+import dev.verdigris.cli.support.ListColumn;
+import dev.verdigris.cli.support.ListFormat;
 import dev.verdigris.cli.support.NodeStop;
 import dev.verdigris.discovery.admin.ServiceRequest;
 import dev.verdigris.pki.PkiRequest;
+import java.util.ArrayList;
+import java.util.HashMap;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /// The `node` command, which retires hosts, and manages the certificates that `init` and `join` have issued.
@@ -24,15 +24,24 @@ public final class NodeCommand extends CommandGroup {
 
   @Command(name = "list", description = "List the nodes with unexpired certificates.")
   void list(@Mixin ListFormat format) {
-if (!format.isTable()) { send(new PkiRequest.ListNodes()); return; }
-var states = new HashMap<String, String>();
-Hosts.ifAvailable(target()).forEach(host -> states.put(host.name(), host.state()));
-var columns = new ArrayList<>(ListColumn.fields("name", "addr"));
-// A revoked node may have a successor with the same name.
-columns.add(new ListColumn("state", node -> JsonFields.flag(node, "revoked") ? "revoked" : states.getOrDefault(JsonFields.text(node, "name"), "unknown")));
-columns.addAll(ListColumn.fields("signer", "expires", "id"));
-printList(columns, ask(new PkiRequest.ListNodes()), "no certificate is known yet");
-}
+    if (!format.isTable()) {
+      send(new PkiRequest.ListNodes());
+      return;
+    }
+    var states = new HashMap<String, String>();
+    Hosts.ifAvailable(target()).forEach(host -> states.put(host.name(), host.state()));
+    var columns = new ArrayList<>(ListColumn.fields("name", "addr"));
+    // A revoked node may have a successor with the same name.
+    columns.add(
+        new ListColumn(
+            "state",
+            node ->
+                JsonFields.flag(node, "revoked")
+                    ? "revoked"
+                    : states.getOrDefault(JsonFields.text(node, "name"), "unknown")));
+    columns.addAll(ListColumn.fields("signer", "expires", "id"));
+    printList(columns, ask(new PkiRequest.ListNodes()), "no certificate is known yet");
+  }
 
   @Command(
       name = "revoke",

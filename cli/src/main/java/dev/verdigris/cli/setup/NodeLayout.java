@@ -57,9 +57,11 @@ record NodeLayout(
     return pki().directory().resolve("admin-token");
   }
 
-  Path backups() { return data.resolve("backups"); }
+  Path backups() {
+    return data.resolve("backups");
+  }
 
-Path schema() {
+  Path schema() {
     return config.resolveSibling("schema");
   }
 

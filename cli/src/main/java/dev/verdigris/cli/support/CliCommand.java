@@ -1,7 +1,5 @@
 package dev.verdigris.cli.support;
 
-import java.util.ArrayList;
-import java.util.stream.Stream;
 import dev.verdigris.admin.AdminRequest;
 import dev.verdigris.admin.JsonFields;
 import dev.verdigris.cli.output.Terminal;
@@ -10,9 +8,11 @@ import dev.verdigris.cli.sql.RowPrinter;
 import dev.verdigris.client.AdminClient;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
@@ -77,26 +77,30 @@ public abstract class CliCommand {
       @Nullable Object objects,
       Function<Map<?, ?>, List<@Nullable Object>> toRow) {
     printRows(columns, JsonFields.objects(objects).stream().map(toRow));
-}
+  }
 
-protected final void printRows(List<String> columns, Stream<List<@Nullable Object>> rows) {
-RowPrinter table = Format.TABLE.printer(out(), true);
-table.columns(columns);
-rows.forEach(table::row);
+  protected final void printRows(List<String> columns, Stream<List<@Nullable Object>> rows) {
+    RowPrinter table = Format.TABLE.printer(out(), true);
+    table.columns(columns);
+    rows.forEach(table::row);
     table.end();
     out().flush();
   }
 
   /// Prints JSON objects as a table, or `emptyMessage` if there are none.
-protected final void printList(List<ListColumn> columns, @Nullable Object objects, String emptyMessage) {
-if (JsonFields.objects(objects).isEmpty()) {
-printNotice("verdigris: " + emptyMessage);
-} else {
-printTable(columns.stream().map(ListColumn::heading).toList(), objects, row -> columns.stream().<@Nullable Object>map(each -> each.cell(row)).toList());
-}
-}
+  protected final void printList(
+      List<ListColumn> columns, @Nullable Object objects, String emptyMessage) {
+    if (JsonFields.objects(objects).isEmpty()) {
+      printNotice("verdigris: " + emptyMessage);
+    } else {
+      printTable(
+          columns.stream().map(ListColumn::heading).toList(),
+          objects,
+          row -> columns.stream().<@Nullable Object>map(each -> each.cell(row)).toList());
+    }
+  }
 
-protected final ParameterException usageError(@Nullable String message) {
+  protected final ParameterException usageError(@Nullable String message) {
     return new ParameterException(spec.commandLine(), message);
   }
 
@@ -126,22 +130,29 @@ protected final ParameterException usageError(@Nullable String message) {
     return output.hasValues();
   }
 
-  /// Sends a request that returns objects, singly or in an array, and prints them as a table or like [#send].
-///
-/// @param emptyMessage the hint to print if there are none
-protected final void sendAndPrintList(AdminRequest request, ListFormat format, List<ListColumn> columns, String emptyMessage) {
-if (format.isTable()) {
-var rows = new ArrayList<Map<?, ?>>();
-var notes = new ArrayList<String>();
-try (AdminClient admin = target().admin()) {
-request.send(admin, notes::add, value -> rows.addAll(value instanceof Map<?, ?> row ? List.of(row) : JsonFields.objects(value)));
-}
-printList(columns, rows, emptyMessage);
-notes.forEach(note -> printNotice("verdigris: " + note));
-} else if (!send(request)) {
-printHint("verdigris: " + emptyMessage);
-}
-}
+  /// Sends a request that returns objects, singly or in an array, and prints them as a table or
+  /// like [#send].
+  ///
+  /// @param emptyMessage the hint to print if there are none
+  protected final void sendAndPrintList(
+      AdminRequest request, ListFormat format, List<ListColumn> columns, String emptyMessage) {
+    if (format.isTable()) {
+      var rows = new ArrayList<Map<?, ?>>();
+      var notes = new ArrayList<String>();
+      try (AdminClient admin = target().admin()) {
+        request.send(
+            admin,
+            notes::add,
+            value ->
+                rows.addAll(
+                    value instanceof Map<?, ?> row ? List.of(row) : JsonFields.objects(value)));
+      }
+      printList(columns, rows, emptyMessage);
+      notes.forEach(note -> printNotice("verdigris: " + note));
+    } else if (!send(request)) {
+      printHint("verdigris: " + emptyMessage);
+    }
+  }
 
   /// Sends a request that returns a string, and prints the string without JSON formatting.
   protected final void sendAndPrintText(AdminRequest request) {

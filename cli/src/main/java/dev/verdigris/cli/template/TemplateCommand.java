@@ -1,9 +1,8 @@
 package dev.verdigris.cli.template;
 
-import picocli.CommandLine.Mixin;
-import dev.verdigris.cli.support.ListFormat;
-import dev.verdigris.cli.support.ListColumn;
 import dev.verdigris.cli.support.CliCommand;
+import dev.verdigris.cli.support.ListColumn;
+import dev.verdigris.cli.support.ListFormat;
 import dev.verdigris.client.VerdigrisClient;
 import dev.verdigris.templates.Delays;
 import dev.verdigris.templates.HttpQuerySource;
@@ -21,6 +20,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -105,8 +105,12 @@ public final class TemplateCommand extends CliCommand implements Callable<Intege
       name = "status",
       description = "Show the status of the templates in the node's configuration.")
   void status(@Mixin ListFormat format) {
-sendAndPrintList(TemplatesComponent.STATUS, format, ListColumn.fields("target", "state", "written_at", "problem"), "the configuration has no template");
-}
+    sendAndPrintList(
+        TemplatesComponent.STATUS,
+        format,
+        ListColumn.fields("target", "state", "written_at", "problem"),
+        "the configuration has no template");
+  }
 
   private static boolean render(
       Template template, VerdigrisClient api, Duration commandTimeout, TemplateReporter reporter)

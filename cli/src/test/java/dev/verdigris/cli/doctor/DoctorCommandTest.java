@@ -1,9 +1,7 @@
 package dev.verdigris.cli.doctor;
 
-import java.util.stream.Stream;
-import static org.awaitility.Awaitility.await;
-import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.verdigris.agent.Agent;
 import dev.verdigris.cli.Cli;
@@ -13,7 +11,9 @@ import dev.verdigris.sqlite.OpenMode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -89,47 +89,59 @@ class DoctorCommandTest {
   }
 
   @Test
-void reportsAWriteThatAConcurrentOneHasDiscarded() throws Exception {
-Path otherConfig = writePeerConfig("");
-run("exec", "INSERT INTO t VALUES (1, 'loser')");
-try (Agent other = Agent.start(Config.load(otherConfig, Map.of()))) {
-String api = "127.0.0.1:" + other.apiAddresses().getFirst().getPort();
-run("exec", "--api-addr", api, "INSERT INTO t VALUES (1, 'winner')");
-}
-assertThat(run("doctor")).doesNotContain("discarded");
+  void reportsAWriteThatAConcurrentOneHasDiscarded() throws Exception {
+    Path otherConfig = writePeerConfig("");
+    run("exec", "INSERT INTO t VALUES (1, 'loser')");
+    try (Agent other = Agent.start(Config.load(otherConfig, Map.of()))) {
+      String api = "127.0.0.1:" + other.apiAddresses().getFirst().getPort();
+      run("exec", "--api-addr", api, "INSERT INTO t VALUES (1, 'winner')");
+    }
+    assertThat(run("doctor")).doesNotContain("discarded");
 
-try (Agent _ = join(otherConfig)) {
-await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertFound(0, "notice: 1 value was discarded in the last hour"));
-assertThat(run("db", "conflicts", "--table")).containsPattern("discarded +t +1 +a +loser +overwrite: winner");
-}
-}
+    try (Agent _ = join(otherConfig)) {
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .untilAsserted(() -> assertFound(0, "notice: 1 value was discarded in the last hour"));
+      assertThat(run("db", "conflicts", "--table"))
+          .containsPattern("discarded +t +1 +a +loser +overwrite: winner");
+    }
+  }
 
-@Test
-void reportsMissingBackupsUntilAnotherNodeMakesOne() throws Exception {
-assertFound(0, "notice: the cluster has no recent backup");
-try (Agent _ = join(writePeerConfig("db.default_backup_folder = '" + directory + "/backups'"))) {
-await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertThat(run("doctor")).doesNotContain("backup"));
-}
-}
+  @Test
+  void reportsMissingBackupsUntilAnotherNodeMakesOne() throws Exception {
+    assertFound(0, "notice: the cluster has no recent backup");
+    try (Agent _ =
+        join(writePeerConfig("db.default_backup_folder = '" + directory + "/backups'"))) {
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .untilAsserted(() -> assertThat(run("doctor")).doesNotContain("backup"));
+    }
+  }
 
-private Path writePeerConfig(String settings) throws IOException {
-String text = Files.readString(config).replace("state.db", "peer.db").replace("admin.sock", "peer.sock").replaceAll("127.0.0.1:\\d+", "127.0.0.1:0");
-return Files.writeString(directory.resolve("peer.toml"), text + settings);
-}
+  private Path writePeerConfig(String settings) throws IOException {
+    String text =
+        Files.readString(config)
+            .replace("state.db", "peer.db")
+            .replace("admin.sock", "peer.sock")
+            .replaceAll("127.0.0.1:\\d+", "127.0.0.1:0");
+    return Files.writeString(directory.resolve("peer.toml"), text + settings);
+  }
 
-private Agent join(Path peerConfig) throws Exception {
-String address = "127.0.0.1:" + agent.gossipAddress().getPort();
-return Agent.start(Config.load(peerConfig, Map.of("VERDIGRIS__GOSSIP__BOOTSTRAP", address)));
-}
+  private Agent join(Path peerConfig) throws Exception {
+    String address = "127.0.0.1:" + agent.gossipAddress().getPort();
+    return Agent.start(Config.load(peerConfig, Map.of("VERDIGRIS__GOSSIP__BOOTSTRAP", address)));
+  }
 
-private String run(String... command) {
-var cli = new Cli();
-String[] arguments = Stream.concat(Stream.of("--config", config.toString()), Stream.of(command)).toArray(String[]::new);
-assertThat(cli.execute(arguments)).as(cli.out() + cli.err()).isZero();
-return cli.out();
-}
+  private String run(String... command) {
+    var cli = new Cli();
+    String[] arguments =
+        Stream.concat(Stream.of("--config", config.toString()), Stream.of(command))
+            .toArray(String[]::new);
+    assertThat(cli.execute(arguments)).as(cli.out() + cli.err()).isZero();
+    return cli.out();
+  }
 
-@Test
+  @Test
   void reportsStoppedNode() {
     agent.close();
     assertFound(3, "cannot reach the admin socket", "start the node");

@@ -1,16 +1,16 @@
 package dev.verdigris.cli.doctor;
 
-import java.time.Duration;
-import dev.verdigris.backup.component.LatestBackup;
-import java.time.Instant;
-import dev.verdigris.admin.BasicCommand;
-import dev.verdigris.admin.HostReply;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.verdigris.admin.BasicCommand;
+import dev.verdigris.admin.HostReply;
 import dev.verdigris.agent.Agent;
+import dev.verdigris.backup.component.LatestBackup;
 import dev.verdigris.client.AdminClient;
 import dev.verdigris.config.Config;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -90,7 +90,9 @@ class RulesTest {
     return changed;
   }
 
-  private static Object stats() { return send("\"Stats\""); }
+  private static Object stats() {
+    return send("\"Stats\"");
+  }
 
   private static List<Finding> peers(
       Object stats, List<AdminResponse> lags, List<AdminResponse> unreached) {
@@ -118,53 +120,75 @@ class RulesTest {
   @ParameterizedTest
   @CsvSource({
     "membership, missed, members are down",
-"membership, health, responds too slowly",
-"clocks, ahead, 7 ahead",
-"clocks, behind, 7 behind"
+    "membership, health, responds too slowly",
+    "clocks, ahead, 7 ahead",
+    "clocks, behind, 7 behind"
   })
   void reportsProblemIndicatedByCounter(String group, String counter, String problem) {
     assertFound(peers(with(send("\"Stats\""), 7L, group, counter)), problem);
   }
 
   @ParameterizedTest
-@CsvSource({"membership, other_cluster, different cluster ID", "membership, pauses, was paused", "membership, members_refused, per-node member limit", "intake, dropped, messages were dropped", "store, readers_ended, queries were cancelled"})
-void reportsACounterOnlyWhileItRises(String group, String counter, String problem) {
-Object stats = with(stats(), 7L, group, counter);
-assertFound(recent(with(stats, 7L, "recent", counter)), problem);
-assertThat(recent(with(stats, 0L, "recent", counter)).toString()).doesNotContain(problem);
-}
+  @CsvSource({
+    "membership, other_cluster, different cluster ID",
+    "membership, pauses, was paused",
+    "membership, members_refused, per-node member limit",
+    "intake, dropped, messages were dropped",
+    "store, readers_ended, queries were cancelled"
+  })
+  void reportsACounterOnlyWhileItRises(String group, String counter, String problem) {
+    Object stats = with(stats(), 7L, group, counter);
+    assertFound(recent(with(stats, 7L, "recent", counter)), problem);
+    assertThat(recent(with(stats, 0L, "recent", counter)).toString()).doesNotContain(problem);
+  }
 
-private static List<Finding> recent(Object stats) { return RecentChecks.examine(new AdminResponse(stats)); }
+  private static List<Finding> recent(Object stats) {
+    return RecentChecks.examine(new AdminResponse(stats));
+  }
 
-@Test
-void namesAMemberOnlyWhileItFlaps() {
-Object stats = with(stats(), 7L, "membership", "news_held_back");
-Object flapping = with(host(), true, "flapping");
-assertFound(withHost(stats, flapping), "flapping between up and down: web-1");
-assertThat(withHost(stats, host()).toString()).doesNotContain("flapping");
-assertThat(withHost(stats, with(flapping, "removed", "state")).toString()).doesNotContain("flapping");
-}
+  @Test
+  void namesAMemberOnlyWhileItFlaps() {
+    Object stats = with(stats(), 7L, "membership", "news_held_back");
+    Object flapping = with(host(), true, "flapping");
+    assertFound(withHost(stats, flapping), "flapping between up and down: web-1");
+    assertThat(withHost(stats, host()).toString()).doesNotContain("flapping");
+    assertThat(withHost(stats, with(flapping, "removed", "state")).toString())
+        .doesNotContain("flapping");
+  }
 
-@Test
-void namesAHostThatIsDownOrHasAWrongClock() {
-Object down = with(with(host(), "down", "agent"), "down", "state");
-assertFound(withHost(with(stats(), 1L, "membership", "missed"), down), "1 member is down: web-1");
-Object skewed = with(with(stats(), 1L, "clocks", "ahead"), List.of(agent.actor().toUuidString()), "clocks", "actors");
-assertFound(withHost(skewed, host()), "1 ahead, 0 behind (web-1)");
-}
+  @Test
+  void namesAHostThatIsDownOrHasAWrongClock() {
+    Object down = with(with(host(), "down", "agent"), "down", "state");
+    assertFound(
+        withHost(with(stats(), 1L, "membership", "missed"), down), "1 member is down: web-1");
+    Object skewed =
+        with(
+            with(stats(), 1L, "clocks", "ahead"),
+            List.of(agent.actor().toUuidString()),
+            "clocks",
+            "actors");
+    assertFound(withHost(skewed, host()), "1 ahead, 0 behind (web-1)");
+  }
 
-private static Object host() { return with(send(BasicCommand.HOSTS.encode()), "web-1", "name"); }
+  private static Object host() {
+    return with(send(BasicCommand.HOSTS.encode()), "web-1", "name");
+  }
 
-private static List<Finding> withHost(Object stats, Object host) {
-return PeerChecks.examine(new AdminResponse(stats), List.of(new AdminResponse(BEHIND)), List.of(), new HostNames(List.of(HostReply.fromJson(host))));
-}
+  private static List<Finding> withHost(Object stats, Object host) {
+    return PeerChecks.examine(
+        new AdminResponse(stats),
+        List.of(new AdminResponse(BEHIND)),
+        List.of(),
+        new HostNames(List.of(HostReply.fromJson(host))));
+  }
 
-@Test
+  @Test
   void firstPacketOfAHostThatThenJoinedIsNoFault() {
     var stats =
         with(with(send("\"Stats\""), 1L, "membership", "other_cluster"), 1L, "membership", "alive");
 
-    assertThat(recent(with(stats, 1L, "recent", "other_cluster")).toString()).doesNotContain("different cluster ID");
+    assertThat(recent(with(stats, 1L, "recent", "other_cluster")).toString())
+        .doesNotContain("different cluster ID");
   }
 
   @ParameterizedTest
@@ -220,7 +244,7 @@ return PeerChecks.examine(new AdminResponse(stats), List.of(new AdminResponse(BE
   @Test
   void reportsDatabaseProblems() {
     assertFound(store("wal_bytes", 5L << 30), "write-ahead log has grown to 5120 MiB");
-    
+
     Object unhealthy = with(send("\"Stats\""), "unwell", "store", "health");
     var store =
         new LinkedHashMap<Object, @Nullable Object>(
@@ -330,9 +354,9 @@ return PeerChecks.examine(new AdminResponse(stats), List.of(new AdminResponse(BE
     backup.put("failed_reason", "disk full");
     var stats = new AdminResponse(Map.of("backup", backup));
     assertFound(BackupChecks.examine(stats), "disk full; no earlier backup is known");
-assertThat(BackupChecks.examine(stats).getFirst().level()).isEqualTo(Finding.Level.FAULT);
-backup.put("default_folder", true);
-assertThat(BackupChecks.examine(stats).getFirst().level()).isEqualTo(Finding.Level.NOTICE);
+    assertThat(BackupChecks.examine(stats).getFirst().level()).isEqualTo(Finding.Level.FAULT);
+    backup.put("default_folder", true);
+    assertThat(BackupChecks.examine(stats).getFirst().level()).isEqualTo(Finding.Level.NOTICE);
     backup.put("made_at", "2026-04-01T12:00:00Z");
     assertFound(BackupChecks.examine(stats), "last successful backup was at 2026-04-01");
     backup.put("made_at", "2026-05-01T13:00:00Z");
@@ -345,13 +369,16 @@ assertThat(BackupChecks.examine(stats).getFirst().level()).isEqualTo(Finding.Lev
   }
 
   @Test
-void reportsAClusterThatHasMissedTwoBackups() {
-var latest = new LatestBackup("web-1", Instant.parse("2026-05-01T12:00:00Z"), Duration.ofDays(1));
-assertThat(BackupChecks.ofCluster(latest, Instant.parse("2026-05-03T12:00:00Z"))).isEmpty();
-assertFound(BackupChecks.ofCluster(latest, Instant.parse("2026-05-03T14:00:00Z")), "web-1 made the last known one at 2026-05-01");
-}
+  void reportsAClusterThatHasMissedTwoBackups() {
+    var latest =
+        new LatestBackup("web-1", Instant.parse("2026-05-01T12:00:00Z"), Duration.ofDays(1));
+    assertThat(BackupChecks.ofCluster(latest, Instant.parse("2026-05-03T12:00:00Z"))).isEmpty();
+    assertFound(
+        BackupChecks.ofCluster(latest, Instant.parse("2026-05-03T14:00:00Z")),
+        "web-1 made the last known one at 2026-05-01");
+  }
 
-@Test
+  @Test
   void reportsLowOpenFileLimit() {
     String line = "Max open files            %s                 524288               files\n";
     assertFound(OpenFileChecks.of(line.formatted("1024")), "limited to 1024 open files");

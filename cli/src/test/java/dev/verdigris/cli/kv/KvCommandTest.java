@@ -1,6 +1,5 @@
 package dev.verdigris.cli.kv;
 
-import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.cli.Cli;
@@ -8,6 +7,7 @@ import dev.verdigris.cli.InProcessNode;
 import dev.verdigris.discovery.consulapi.kv.KvStore;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -16,12 +16,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class KvCommandTest {
   private static InProcessNode node;
+  private static Path home;
 
   @BeforeAll
   static void start(@TempDir Path directory) throws Exception {
+    home = directory;
     node = new InProcessNode(directory, "CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY);");
   }
 
@@ -103,31 +106,72 @@ class KvCommandTest {
   }
 
   @ParameterizedTest
-@ValueSource(strings = {"-h db -p 1", "-Xmx1g", "-cp lib", "-Version", "--port=1", "---\na: 1"})
-void putStoresAValueThatStartsWithAHyphen(String value) {
-assertThat(new Cli().execute(node.arguments("kv", "put", "h", value, "--flags", "7"))).isZero();
-assertThat(run(0, "get h", "")).isEqualTo(value + "\n");
-assertThat(run(0, "export h", "")).contains("\"flags\": 7");
-}
+  @ValueSource(strings = {"-h db -p 1", "-Xmx1g", "-cp lib", "-Version", "--port=1", "---\na: 1"})
+  void putStoresAValueThatStartsWithAHyphen(String value) {
+    assertThat(new Cli().execute(node.arguments("kv", "put", "h", value, "--flags", "7"))).isZero();
+    assertThat(run(0, "get h", "")).isEqualTo(value + "\n");
+    assertThat(run(0, "export h", "")).contains("\"flags\": 7");
+  }
 
-@ParameterizedTest
-@ValueSource(strings = {"-h", "--help", "--version", "--base64", "--flags=1"})
-void valueThatIsAnOptionNeedsTheSeparator(String value) {
-assertThat(run(2, "put option " + value, "")).contains("`--`");
-run(0, "put option -- " + value, "");
-assertThat(run(0, "get option", "")).isEqualTo(value + "\n");
-}
+  @ParameterizedTest
+  @ValueSource(strings = {"-h", "--help", "--version", "--base64", "--flags=1"})
+  void valueThatIsAnOptionNeedsTheSeparator(String value) {
+    assertThat(run(2, "put option " + value, "")).contains("`--`");
+    run(0, "put option -- " + value, "");
+    assertThat(run(0, "get option", "")).isEqualTo(value + "\n");
+  }
 
-@Test
-void onlyAFolderKeyNeedsNoValue() {
-run(0, "put f/typed/", "");
-run(0, "import -", "[{\"key\": \"f/imported/\"}]");
-assertThat(run(2, "put f/file", "")).contains("The value is missing");
-run(2, "put f/typo --base46 AP8=", "");
-assertThat(run(0, "list f/", "")).isEqualTo("f/imported/\nf/typed/\n");
-}
+  @Test
+  void onlyAFolderKeyNeedsNoValue() {
+    run(0, "put f/typed/", "");
+    run(0, "import -", "[{\"key\": \"f/imported/\"}]");
+    assertThat(run(2, "put f/file", "")).contains("The value is missing");
+    run(2, "put f/typo --base46 AP8=", "");
+    assertThat(run(0, "list f/", "")).isEqualTo("f/imported/\nf/typed/\n");
+  }
 
-private static String run(int exitCode, String line, String input) {
+  @Test
+  void recoverBringsBackTheLastValuesAndKeepsNewerKeys() {
+    run(0, "put r/", "");
+    run(0, "put r/binary --flags 9 --base64 AP8=", "");
+    run(0, "put r/newer new", "");
+    String expected = run(0, "export r/", "");
+    run(0, "put r/newer old", "");
+    run(0, "delete --recurse r/", "");
+    run(0, "delete r/binary", "");
+    run(0, "put r/newer new", "");
+
+    assertThat(run(0, "list --deleted r/", "")).contains("Z  r/binary").doesNotContain("newer");
+    assertThat(run(1, "recover r", "")).contains("--recurse");
+    run(1, "recover --recurse r/ --since 2999-01-01", "");
+    assertThat(run(0, "recover --recurse r/ --dry-run", "")).endsWith("would recover 2 keys\n");
+    assertThat(run(0, "recover --recurse r/ --since 1h", "")).endsWith("recovered 2 keys\n");
+    assertThat(run(0, "export r/", "")).isEqualTo(expected);
+  }
+
+  @Test
+  void recoverFromABackupWritesOnlyTheMissingKeysOfThePrefix() {
+    List.of("b'/gone", "b'/kept", "b/other").forEach(key -> run(0, "put " + key + " old", ""));
+    String backup = home.resolve("backup.db").toString();
+    assertThat(new Cli().execute("backup", "--db-path", home + "/state.db", backup)).isZero();
+    run(0, "delete --recurse b", "");
+    run(0, "put b'/kept new", "");
+
+    assertThat(run(0, "recover --recurse b'/ --from " + backup, "")).isEqualTo("recovered 1 key\n");
+    assertThat(run(0, "list b", "")).isEqualTo("b'/gone\nb'/kept\n");
+    assertThat(run(0, "get b'/kept", "")).isEqualTo("new\n");
+    assertThat(run(0, "recover --recurse / --from " + backup, "")).isEqualTo("recovered 1 key\n");
+  }
+
+  @Test
+  void deletionAfterAVacuumCanBeRecovered() {
+    run(0, "put vacuumed x", "");
+    assertThat(new Cli().execute(node.arguments("db", "vacuum"))).isZero();
+    run(0, "delete vacuumed", "");
+    run(0, "recover vacuumed", "");
+  }
+
+  private static String run(int exitCode, String line, String input) {
     var cli = new Cli();
     int result =
         cli.executeWithInput(

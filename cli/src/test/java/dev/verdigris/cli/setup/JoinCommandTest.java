@@ -1,12 +1,12 @@
 package dev.verdigris.cli.setup;
 
-import dev.verdigris.config.BackupConfig;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.verdigris.agent.Agent;
 import dev.verdigris.cli.Cli;
+import dev.verdigris.config.BackupConfig;
 import dev.verdigris.config.Config;
 import dev.verdigris.net.ReservedPort;
 import dev.verdigris.net.tls.CertificateAuthority;
@@ -67,22 +67,29 @@ class JoinCommandTest {
   }
 
   @Test
-void initEnablesBackupsThatAnAppendedSectionRedirects() throws Exception {
-assertThat(execute("a", 0, "init", "--no-start", "--advertise", "127.0.0.1:1").err()).contains("7 daily backups", "[backup.s3]");
-String written = Files.readString(config("a"));
-Path folder = config("a").resolveSibling("data/backups");
-Duration day = Duration.ofDays(1);
+  void initEnablesBackupsThatAnAppendedSectionRedirects() throws Exception {
+    assertThat(execute("a", 0, "init", "--no-start", "--advertise", "127.0.0.1:1").err())
+        .contains("7 daily backups", "[backup.s3]");
+    String written = Files.readString(config("a"));
+    Path folder = config("a").resolveSibling("data/backups");
+    Duration day = Duration.ofDays(1);
 
-assertThat(backupsOf(written)).isEqualTo(new BackupConfig(folder, null, day, 7, true));
-assertThat(backupsOf(written + "[backup]\nkeep = 2")).isEqualTo(new BackupConfig(folder, null, day, 2, true));
-assertThat(backupsOf(written + "[backup]\nfolder = '/b'")).isEqualTo(new BackupConfig(Path.of("/b"), null, day, 7));
-assertThat(backupsOf(written + "[backup.s3]\nbucket = 'b'\ncredentials = 'role'").folder()).isNull();
-assertThatThrownBy(() -> backupsOf(written + "[backup]\nfoldr = '/b'")).hasMessageContaining("backup.folder is missing");
-}
+    assertThat(backupsOf(written)).isEqualTo(new BackupConfig(folder, null, day, 7, true));
+    assertThat(backupsOf(written + "[backup]\nkeep = 2"))
+        .isEqualTo(new BackupConfig(folder, null, day, 2, true));
+    assertThat(backupsOf(written + "[backup]\nfolder = '/b'"))
+        .isEqualTo(new BackupConfig(Path.of("/b"), null, day, 7));
+    assertThat(backupsOf(written + "[backup.s3]\nbucket = 'b'\ncredentials = 'role'").folder())
+        .isNull();
+    assertThatThrownBy(() -> backupsOf(written + "[backup]\nfoldr = '/b'"))
+        .hasMessageContaining("backup.folder is missing");
+  }
 
-private static BackupConfig backupsOf(String config) { return Config.parse(config, "config.toml", Map.of()).get(BackupConfig.class); }
+  private static BackupConfig backupsOf(String config) {
+    return Config.parse(config, "config.toml", Map.of()).get(BackupConfig.class);
+  }
 
-@Test
+  @Test
   void nameOfAKubernetesSecretCannotBeAPath() {
     assertThat(failure("a", "join-token", "create", "--kubernetes-secret", "../a"))
         .contains("lowercase letters");

@@ -1,6 +1,5 @@
 package dev.verdigris.intake;
 
-import java.util.List;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.protocol.Effect;
@@ -8,6 +7,7 @@ import dev.verdigris.protocol.Event;
 import dev.verdigris.time.HybridClock;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -125,7 +125,8 @@ public final class PeerClocks {
   /// @param behind the actors whose clocks were last behind
   /// @param localIsSkewed whether most peers agree on a time that differs from the local clock
   /// @param localIsUnset whether the local clock shows a time before this software existed
-  public record View(List<ActorId> ahead, List<ActorId> behind, boolean localIsSkewed, boolean localIsUnset) {}
+  public record View(
+      List<ActorId> ahead, List<ActorId> behind, boolean localIsSkewed, boolean localIsUnset) {}
 
   public View view() {
     return new View(List.copyOf(drifting), List.copyOf(behind), localIsSkewed, localIsUnset);

@@ -641,9 +641,11 @@ public final class NodeStateMachine {
   }
 
   /// See [Swim#flappingMembers].
-public List<ActorId> flappingMembers(Moment now) { return swim.flappingMembers(now); }
+  public List<ActorId> flappingMembers(Moment now) {
+    return swim.flappingMembers(now);
+  }
 
-/// Returns an actor's stored versions, as last published.
+  /// Returns an actor's stored versions, as last published.
   public ActorVersions versionsOf(ActorId actor) {
     return versionVector.get(actor);
   }

@@ -11,9 +11,9 @@ import java.time.Duration;
 /// probe a member's instances only once they know that it is suspected.
 final class FlapDamping {
   /// How long after its last damped update a member counts as flapping.
-static final Duration FLAPPING_PERIOD = Duration.ofMinutes(2);
+  static final Duration FLAPPING_PERIOD = Duration.ofMinutes(2);
 
-private final SwimConfig.Gossiping config;
+  private final SwimConfig.Gossiping config;
   private long dampedCount;
 
   FlapDamping(SwimConfig.Gossiping config) {
@@ -27,9 +27,9 @@ private final SwimConfig.Gossiping config;
     member.isDamped =
         !trySpend(member, now) || (member.isDamped && !isReturn && isUnstable(member, now));
     if (member.isDamped) {
-member.dampedAt = now;
-dampedCount++;
-}
+      member.dampedAt = now;
+      dampedCount++;
+    }
   }
 
   /// Tracks the allowance as the time at which it will be full again. It is exhausted if one more
@@ -58,10 +58,10 @@ dampedCount++;
   }
 
   static boolean isFlapping(Member member, Moment now) {
-return member.dampedAt != null && member.dampedAt.plus(FLAPPING_PERIOD).isAfter(now);
-}
+    return member.dampedAt != null && member.dampedAt.plus(FLAPPING_PERIOD).isAfter(now);
+  }
 
-/// Returns the total number of damped updates.
+  /// Returns the total number of damped updates.
   long dampedCount() {
     return dampedCount;
   }

@@ -68,8 +68,8 @@ final class Member {
   /// Whether the last change of the member exceeded its allowance; maintained by [FlapDamping].
   boolean isDamped;
 
-/// When a change of the member was last damped; maintained by [FlapDamping].
-@Nullable Moment dampedAt;
+  /// When a change of the member was last damped; maintained by [FlapDamping].
+  @Nullable Moment dampedAt;
 
   /// Maintained by [Neighbors], which updates it lazily.
   boolean isNeighbor;

@@ -346,11 +346,14 @@ public final class Swim {
   }
 
   /// Returns the members whose state has recently changed so often that their updates were damped.
-public List<ActorId> flappingMembers(Moment now) {
-return members.all().stream().filter(each -> FlapDamping.isFlapping(each, now)).map(Member::actor).toList();
-}
+  public List<ActorId> flappingMembers(Moment now) {
+    return members.all().stream()
+        .filter(each -> FlapDamping.isFlapping(each, now))
+        .map(Member::actor)
+        .toList();
+  }
 
-/// Returns the member list to persist and pass to [#start] after a restart.
+  /// Returns the member list to persist and pass to [#start] after a restart.
   public List<PersistedMember> membersToPersist() {
     return members.all().stream()
         .map(member -> new PersistedMember(member.state(), member.rtt().min()))

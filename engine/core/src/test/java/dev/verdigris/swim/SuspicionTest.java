@@ -320,8 +320,8 @@ class SuspicionTest extends SwimFixture {
     }
     assertThat(gossiped).isEqualTo(CONFIG.gossiping().flapAllowance());
     assertThat(swim.stats().updatesSuppressed()).isEqualTo(40 - gossiped);
-assertThat(swim.flappingMembers(now)).containsExactly(identity(2, 20).actor());
-assertThat(swim.flappingMembers(now.plus(FlapDamping.FLAPPING_PERIOD))).isEmpty();
+    assertThat(swim.flappingMembers(now)).containsExactly(identity(2, 20).actor());
+    assertThat(swim.flappingMembers(now.plus(FlapDamping.FLAPPING_PERIOD))).isEmpty();
 
     receive(identity(2, 70), new SwimBody.Gossip());
     advance(CONFIG.gossiping().flapRefillPeriod());

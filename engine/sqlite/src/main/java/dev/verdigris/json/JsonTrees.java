@@ -94,9 +94,10 @@ public final class JsonTrees {
   /// Returns why the input was rejected, without its location and Jackson's advice to programmers.
   public static String reasonOf(JacksonException malformed) {
     return String.valueOf(malformed.getOriginalMessage())
-        .replaceFirst("(?s) \\((start marker|for \\w+ starting|not recognized|consider enabling).*", "")
-.replaceFirst(": enable `[^`]*` to allow", "")
-.replaceFirst("require enabling `[^`]*`", "are not allowed")
+        .replaceFirst(
+            "(?s) \\((start marker|for \\w+ starting|not recognized|consider enabling).*", "")
+        .replaceFirst(": enable `[^`]*` to allow", "")
+        .replaceFirst("require enabling `[^`]*`", "are not allowed")
         .replaceFirst(", from `[^`]*`", "");
   }
 

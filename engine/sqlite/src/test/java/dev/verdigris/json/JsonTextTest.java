@@ -1,9 +1,8 @@
 package dev.verdigris.json;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.math.BigInteger;
 import java.util.Arrays;
@@ -11,6 +10,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class JsonTextTest {
   @Test
@@ -68,9 +68,12 @@ class JsonTextTest {
         .withMessageEndingWith("length (1001) exceeds the maximum allowed (1000)");
   }
 
-@ParameterizedTest
-@ValueSource(strings = {"NaN", "-Infinity", "+1", "0x1f", "// a", "# a", "[\u001e]", "[1", "[1}"})
-void errorNamesNoSettingOfTheParser(String text) {
-assertThatThrownBy(() -> JsonText.parse(text)).hasMessageStartingWith("malformed JSON").message().doesNotContain("Feature", "`", "enabl");
-}
+  @ParameterizedTest
+  @ValueSource(strings = {"NaN", "-Infinity", "+1", "0x1f", "// a", "# a", "[\u001e]", "[1", "[1}"})
+  void errorNamesNoSettingOfTheParser(String text) {
+    assertThatThrownBy(() -> JsonText.parse(text))
+        .hasMessageStartingWith("malformed JSON")
+        .message()
+        .doesNotContain("Feature", "`", "enabl");
+  }
 }

@@ -20,8 +20,11 @@ public final class ProtectedNames {
   /// Holds the responses to the transactions of all users.
   public static final String IDEMPOTENCY = "__vg_idempotency";
 
+  /// Holds the last values of deleted KV keys. The trigger that fills it has the same name.
+  public static final String DELETED_KEYS = "__vg_deleted_keys";
+
   private static final List<String> NAMES =
-      List.of(ProtectedTable.NAME, BUFFER, PAGES, IDEMPOTENCY);
+      List.of(ProtectedTable.NAME, BUFFER, PAGES, IDEMPOTENCY, DELETED_KEYS);
 
   private ProtectedNames() {}
 

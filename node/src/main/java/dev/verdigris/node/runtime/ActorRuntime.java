@@ -510,9 +510,11 @@ final class ActorRuntime implements NodeContext, ReplicaVerifier.Host {
   }
 
   @Override
-public List<ActorId> flappingMembers() throws InterruptedException { return inspectNow(NodeStateMachine::flappingMembers); }
+  public List<ActorId> flappingMembers() throws InterruptedException {
+    return inspectNow(NodeStateMachine::flappingMembers);
+  }
 
-@Override
+  @Override
   public LagView lag() throws InterruptedException {
     return inspectNow(NodeStateMachine::lag);
   }

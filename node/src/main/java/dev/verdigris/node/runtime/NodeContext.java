@@ -98,9 +98,9 @@ public interface NodeContext {
   }
 
   /// Returns the members that have repeatedly failed and returned in the last minutes.
-List<ActorId> flappingMembers() throws InterruptedException;
+  List<ActorId> flappingMembers() throws InterruptedException;
 
-/// Returns the peers that this node is trying to reach without success.
+  /// Returns the peers that this node is trying to reach without success.
   List<UnreachableTarget> unreachablePeers() throws InterruptedException;
 
   /// Returns how far this node is behind its peers.

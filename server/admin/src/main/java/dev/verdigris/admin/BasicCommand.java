@@ -34,9 +34,9 @@ public enum BasicCommand implements AdminCommand {
   MEMBERS("Cluster", "Members"),
   MEMBERSHIP_STATES("Cluster", "MembershipStates"),
   /// Replies with a [HostReply] for each host, including this one.
-HOSTS("Cluster", "Hosts"),
+  HOSTS("Cluster", "Hosts"),
 
-/// The actor ID and the name of each node that has a name.
+  /// The actor ID and the name of each node that has a name.
   NODE_NAMES("Cluster", "Names"),
   REJOIN("Cluster", "Rejoin"),
   /// Does nothing. It remains for programs that were written for release 0.4.0.

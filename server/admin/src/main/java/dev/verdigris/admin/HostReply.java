@@ -2,8 +2,9 @@ package dev.verdigris.admin;
 
 import java.time.Instant;
 import java.util.LinkedHashMap;
-import org.jspecify.annotations.Nullable;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
 /// One host in the reply to [BasicCommand#HOSTS]. A string is empty if its value is unknown.
 ///
 /// @param id its actor ID
@@ -12,29 +13,50 @@ import java.util.Map;
 /// @param since when this node saw `state` change; null until this node is ready
 /// @param agent the state of its agent in the membership: `alive`, `suspect` or `down`
 /// @param rttMillis the round-trip time; null if the agent is down or has not been measured
-public record HostReply(String name, String id, String address, String state, @Nullable Instant since, String agent, boolean isFlapping, String release, String role, @Nullable Double rttMillis, boolean isSelf) {
-public boolean isRemoved() { return state.equals("removed"); }
+public record HostReply(
+    String name,
+    String id,
+    String address,
+    String state,
+    @Nullable Instant since,
+    String agent,
+    boolean isFlapping,
+    String release,
+    String role,
+    @Nullable Double rttMillis,
+    boolean isSelf) {
+  public boolean isRemoved() {
+    return state.equals("removed");
+  }
 
-public Map<String, @Nullable Object> toJson() {
-var json = new LinkedHashMap<String, @Nullable Object>();
-json.put("name", name);
-json.put("id", id);
-json.put("addr", address);
-json.put("state", state);
-json.put("since", since == null ? null : since.toString());
-json.put("agent", agent);
-json.put("flapping", isFlapping);
-json.put("release", release);
-json.put("role", role);
-json.put("rtt_ms", rttMillis);
-json.put("self", isSelf);
-return json;
-}
+  public Map<String, @Nullable Object> toJson() {
+    var json = new LinkedHashMap<String, @Nullable Object>();
+    json.put("name", name);
+    json.put("id", id);
+    json.put("addr", address);
+    json.put("state", state);
+    json.put("since", since == null ? null : since.toString());
+    json.put("agent", agent);
+    json.put("flapping", isFlapping);
+    json.put("release", release);
+    json.put("role", role);
+    json.put("rtt_ms", rttMillis);
+    json.put("self", isSelf);
+    return json;
+  }
 
-public static HostReply fromJson(@Nullable Object json) {
-return new HostReply(JsonFields.text(json, "name"), JsonFields.text(json, "id"), JsonFields.text(json, "addr"), JsonFields.text(json, "state"),
-JsonFields.at(json, "since") instanceof String since ? Instant.parse(since) : null,
-JsonFields.text(json, "agent"), JsonFields.flag(json, "flapping"), JsonFields.text(json, "release"), JsonFields.text(json, "role"),
-JsonFields.at(json, "rtt_ms") instanceof Number millis ? millis.doubleValue() : null, JsonFields.flag(json, "self"));
-}
+  public static HostReply fromJson(@Nullable Object json) {
+    return new HostReply(
+        JsonFields.text(json, "name"),
+        JsonFields.text(json, "id"),
+        JsonFields.text(json, "addr"),
+        JsonFields.text(json, "state"),
+        JsonFields.at(json, "since") instanceof String since ? Instant.parse(since) : null,
+        JsonFields.text(json, "agent"),
+        JsonFields.flag(json, "flapping"),
+        JsonFields.text(json, "release"),
+        JsonFields.text(json, "role"),
+        JsonFields.at(json, "rtt_ms") instanceof Number millis ? millis.doubleValue() : null,
+        JsonFields.flag(json, "self"));
+  }
 }

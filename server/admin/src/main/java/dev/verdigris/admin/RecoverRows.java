@@ -11,7 +11,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param from the absolute path of the backup, which the node reads
 /// @param where an SQL condition on the backup's rows, or null for all
-public record RecoverRows(String from, String table, @Nullable String where, boolean isDryRun)
+/// @param onlyMissing whether the rows that exist keep their values
+public record RecoverRows(
+    String from, String table, @Nullable String where, boolean isDryRun, boolean onlyMissing)
     implements AdminCommand {
   private static final String NAME = "Recover";
 
@@ -22,6 +24,9 @@ public record RecoverRows(String from, String table, @Nullable String where, boo
     arguments.put("table", table);
     arguments.put("where", where);
     arguments.put("dry_run", isDryRun);
+    if (onlyMissing) { // 0.6.0 rejects the field
+      arguments.put("only_missing", true);
+    }
     return Map.of(NAME, arguments);
   }
 
@@ -30,13 +35,19 @@ public record RecoverRows(String from, String table, @Nullable String where, boo
     Map<String, @Nullable Object> arguments = JsonFields.entries(JsonFields.at(json, NAME));
     Object where = arguments.remove("where");
     Object dryRun = arguments.remove("dry_run");
+    Object onlyMissing = arguments.remove("only_missing");
     return arguments.remove("from") instanceof String from
             && arguments.remove("table") instanceof String table
             && arguments.isEmpty()
             && (where == null || where instanceof String)
             && (dryRun == null || dryRun instanceof Boolean)
+            && (onlyMissing == null || onlyMissing instanceof Boolean)
         ? new RecoverRows(
-            from, table, (String) where, dryRun instanceof Boolean isDryRun && isDryRun)
+            from,
+            table,
+            (String) where,
+            dryRun instanceof Boolean isDryRun && isDryRun,
+            onlyMissing instanceof Boolean isSet && isSet)
         : null;
   }
 

@@ -1,13 +1,12 @@
 package dev.verdigris.agent;
 
-import dev.verdigris.component.HostState;
-import java.util.function.Function;
 import dev.verdigris.access.Identities;
 import dev.verdigris.agent.users.UserDirectory;
 import dev.verdigris.component.ClientObserver;
 import dev.verdigris.component.Component;
 import dev.verdigris.component.ComponentContext;
 import dev.verdigris.component.ComponentType;
+import dev.verdigris.component.HostState;
 import dev.verdigris.component.Metric;
 import dev.verdigris.component.WebRoute;
 import dev.verdigris.component.config.HostName;
@@ -40,6 +39,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -272,20 +272,29 @@ final class ComponentSet implements ComponentContext {
   }
 
   @Override
-public List<HostState> hosts() { return all().stream().flatMap(component -> component.hosts().stream()).toList(); }
+  public List<HostState> hosts() {
+    return all().stream().flatMap(component -> component.hosts().stream()).toList();
+  }
 
-Map<ActorId, String> nodeReleases() { return readIfPossible(Component::nodeReleases); }
+  Map<ActorId, String> nodeReleases() {
+    return readIfPossible(Component::nodeReleases);
+  }
 
-Map<String, String> nodeRoles() { return readIfPossible(Component::nodeRoles); }
+  Map<String, String> nodeRoles() {
+    return readIfPossible(Component::nodeRoles);
+  }
 
-/// The commands that diagnose a busy or damaged database must still work.
-private <K extends Comparable<K>> Map<K, String> readIfPossible(Function<Component<?>, Map<K, String>> part) {
-var values = new TreeMap<K, String>();
-try {
-all().forEach(component -> values.putAll(part.apply(component)));
-return values;
-} catch (StoreException | SqliteException _) { return Map.of(); }
-}
+  /// The commands that diagnose a busy or damaged database must still work.
+  private <K extends Comparable<K>> Map<K, String> readIfPossible(
+      Function<Component<?>, Map<K, String>> part) {
+    var values = new TreeMap<K, String>();
+    try {
+      all().forEach(component -> values.putAll(part.apply(component)));
+      return values;
+    } catch (StoreException | SqliteException _) {
+      return Map.of();
+    }
+  }
 
   Map<ActorId, String> readNodeNames() {
     var names = new TreeMap<ActorId, String>();

@@ -56,9 +56,7 @@ record NodeRemoval(ComponentSet components) {
     }
     if (!isKnown) {
       throw new IllegalArgumentException(
-          "there is no node named "
-              + name
-              + "; `verdigris members` lists the members");
+          "there is no node named " + name + "; `verdigris members` lists the members");
     }
   }
 

@@ -1,6 +1,5 @@
 package dev.verdigris.agent;
 
-import dev.verdigris.node.lifecycle.ShutdownStack;
 import dev.verdigris.admin.AdminCommand;
 import dev.verdigris.admin.AdminHandler;
 import dev.verdigris.admin.ApplyActions;
@@ -10,6 +9,7 @@ import dev.verdigris.admin.RecoverRows;
 import dev.verdigris.config.EffectiveSetting;
 import dev.verdigris.logs.LogFilter;
 import dev.verdigris.logs.Logging;
+import dev.verdigris.node.lifecycle.ShutdownStack;
 import dev.verdigris.node.runtime.NodeContext;
 import dev.verdigris.schema.Permission;
 import dev.verdigris.store.database.Store;
@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
 /// Dispatches the server's own admin commands to the class for their area.
 final class Operations implements AdminHandler<AdminCommand> {
   private final ComponentSet components;
-private final Store store;
+  private final Store store;
   private final ConfigReloader reloader;
   private final ClusterOperations cluster;
   private final NodeRemoval removal;
@@ -34,10 +34,14 @@ private final Store store;
   private final VersionOperations versions;
   private final LifecycleOperations lifecycle;
 
-  Operations(ComponentSet components, ConfigReloader reloader, StopRequest stopRequest, ShutdownStack resources) {
+  Operations(
+      ComponentSet components,
+      ConfigReloader reloader,
+      StopRequest stopRequest,
+      ShutdownStack resources) {
     NodeContext node = components.node();
     this.components = components;
-this.store = node.store();
+    this.store = node.store();
     this.reloader = reloader;
     this.cluster = new ClusterOperations(node, components::nodeNames, components::nodeReleases);
     this.removal = new NodeRemoval(components);
@@ -81,7 +85,7 @@ this.store = node.store();
           throw new IllegalStateException(
               "Plumtree statistics are not available; use `verdigris cluster stats`");
       case BasicCommand.HOSTS -> HostReport.reply(components, replies);
-case BasicCommand.MEMBERS -> cluster.listMembers(replies);
+      case BasicCommand.MEMBERS -> cluster.listMembers(replies);
       case BasicCommand.MEMBERSHIP_STATES -> cluster.listMembershipStates(replies);
       case BasicCommand.CLUSTER_LAG -> cluster.reportLag(replies);
       case BasicCommand.UNREACHABLE_PEERS -> cluster.listUnreachablePeers(replies);

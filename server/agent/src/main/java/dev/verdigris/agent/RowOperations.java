@@ -110,7 +110,9 @@ final class RowOperations {
   void recover(RecoverRows request, Replies replies) throws IOException, InterruptedException {
     var recovery =
         new TableRecovery(
-            store, new TableRecovery.Request(request.table(), request.where(), request.isDryRun()));
+            store,
+            new TableRecovery.Request(
+                request.table(), request.where(), request.isDryRun(), request.onlyMissing()));
     var stage = new AtomicReference<>("inspecting the backup");
     BackupProgress progress =
         (current, _) -> {

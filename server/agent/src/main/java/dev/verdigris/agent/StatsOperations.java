@@ -1,19 +1,15 @@
 package dev.verdigris.agent;
 
-import dev.verdigris.protocol.Peer;
-import java.util.stream.Collectors;
-import java.time.Duration;
-import dev.verdigris.node.lifecycle.ShutdownStack;
-import java.util.stream.Stream;
-import dev.verdigris.model.ActorId;
-import java.util.Set;
 import dev.verdigris.admin.DigestReply;
 import dev.verdigris.broadcast.BroadcastStats;
 import dev.verdigris.deletion.RetentionTracker;
 import dev.verdigris.intake.IntakeStats;
 import dev.verdigris.intake.PeerClocks;
+import dev.verdigris.model.ActorId;
 import dev.verdigris.net.TransportStats;
+import dev.verdigris.node.lifecycle.ShutdownStack;
 import dev.verdigris.node.runtime.NodeContext;
+import dev.verdigris.protocol.Peer;
 import dev.verdigris.statemachine.NodeStateMachine;
 import dev.verdigris.statemachine.ProtocolStats;
 import dev.verdigris.store.ContentDigest;
@@ -25,37 +21,57 @@ import dev.verdigris.store.StoreMaintenance;
 import dev.verdigris.store.StoreStats;
 import dev.verdigris.swim.SwimStats;
 import dev.verdigris.sync.SyncStats;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The admin commands that report the statistics of the node and its components, and the digest of
 /// its data.
-record StatsOperations(NodeContext node, StoreMaintenance store, ComponentSet components, RecentCounters recent) {
+record StatsOperations(
+    NodeContext node, StoreMaintenance store, ComponentSet components, RecentCounters recent) {
   /// This many tombstones take about 20 MB.
   private static final long UNLIMITED_TOMBSTONES_MAX = 250_000;
 
   /// Creates the operations, and samples the counters until `resources` are closed.
-static StatsOperations start(ComponentSet components, ShutdownStack resources) {
-NodeContext node = components.node();
-var stats = new StatsOperations(node, node.store(), components, new RecentCounters());
-Duration interval = RecentCounters.SAMPLE_INTERVAL;
-resources.add("recent counters", node.scheduler().repeat("recent-counters", interval, interval, stats::sample));
-return stats;
-}
+  static StatsOperations start(ComponentSet components, ShutdownStack resources) {
+    NodeContext node = components.node();
+    var stats = new StatsOperations(node, node.store(), components, new RecentCounters());
+    Duration interval = RecentCounters.SAMPLE_INTERVAL;
+    resources.add(
+        "recent counters",
+        node.scheduler().repeat("recent-counters", interval, interval, stats::sample));
+    return stats;
+  }
 
-private void sample() {
-try { recent.addSample(faultCounters(node.protocolStats())); } catch (InterruptedException _) { Thread.currentThread().interrupt(); }
-}
+  private void sample() {
+    try {
+      recent.addSample(faultCounters(node.protocolStats()));
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+  }
 
-private Map<String, Long> faultCounters(ProtocolStats protocol) {
-return Map.of("pauses", protocol.swim().pauses(), "other_cluster", protocol.swim().otherCluster(), "members_refused", protocol.swim().membersRejected(),
-"dropped", protocol.intake().dropped() + protocol.broadcast().dropped() + node.droppedMessages(), "readers_ended", store.stats().wal().readersInterrupted());
-}
+  private Map<String, Long> faultCounters(ProtocolStats protocol) {
+    return Map.of(
+        "pauses",
+        protocol.swim().pauses(),
+        "other_cluster",
+        protocol.swim().otherCluster(),
+        "members_refused",
+        protocol.swim().membersRejected(),
+        "dropped",
+        protocol.intake().dropped() + protocol.broadcast().dropped() + node.droppedMessages(),
+        "readers_ended",
+        store.stats().wal().readersInterrupted());
+  }
 
-Map<String, Object> all() throws InterruptedException {
+  Map<String, Object> all() throws InterruptedException {
     ProtocolStats protocol = this.node.protocolStats();
     var json = new LinkedHashMap<String, Object>();
     json.put("peers", protocol.peers());
@@ -68,7 +84,7 @@ Map<String, Object> all() throws InterruptedException {
     json.put("transport", transport(this.node.transportStats()));
     json.put("store", store(store.stats()));
     json.put("recent", recent.increases(faultCounters(protocol)));
-components.all().forEach(component -> json.putAll(component.stats()));
+    components.all().forEach(component -> json.putAll(component.stats()));
     ReaperStats reaper = store.stats().reaper();
     json.put(
         "deletions",
@@ -109,16 +125,19 @@ components.all().forEach(component -> json.putAll(component.stats()));
     return json;
   }
 
-  /// Omits the peers that are gone, whose clocks would count as wrong forever. Must run on the event loop.
-private static Map<String, Object> clocks(NodeStateMachine machine) {
-PeerClocks.View clocks = machine.clocks();
-Set<ActorId> active = machine.peers().stream().map(Peer::actor).collect(Collectors.toSet());
-List<ActorId> ahead = clocks.ahead().stream().filter(active::contains).toList();
-List<ActorId> behind = clocks.behind().stream().filter(active::contains).toList();
-var json = new LinkedHashMap<String, Object>();
-json.put("ahead", ahead.size());
-json.put("behind", behind.size());
-json.put("actors", Stream.concat(ahead.stream(), behind.stream()).map(ActorId::toUuidString).toList());
+  /// Omits the peers that are gone, whose clocks would count as wrong forever. Must run on the
+  /// event loop.
+  private static Map<String, Object> clocks(NodeStateMachine machine) {
+    PeerClocks.View clocks = machine.clocks();
+    Set<ActorId> active = machine.peers().stream().map(Peer::actor).collect(Collectors.toSet());
+    List<ActorId> ahead = clocks.ahead().stream().filter(active::contains).toList();
+    List<ActorId> behind = clocks.behind().stream().filter(active::contains).toList();
+    var json = new LinkedHashMap<String, Object>();
+    json.put("ahead", ahead.size());
+    json.put("behind", behind.size());
+    json.put(
+        "actors",
+        Stream.concat(ahead.stream(), behind.stream()).map(ActorId::toUuidString).toList());
     json.put("ours_wrong", clocks.localIsSkewed());
     json.put("ours_unset", clocks.localIsUnset());
     return json;

@@ -21,7 +21,9 @@ public interface BackupTarget {
   List<Finding> add(Path database, String name, BooleanSupplier stop) throws IOException;
 
   /// Returns whether old snapshots must be deleted before another is added.
-default boolean needsSpace(Path database) throws IOException { return false; }
+  default boolean needsSpace(Path database) throws IOException {
+    return false;
+  }
 
-void remove(String name) throws IOException;
+  void remove(String name) throws IOException;
 }

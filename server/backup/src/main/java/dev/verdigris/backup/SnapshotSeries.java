@@ -74,25 +74,28 @@ public final class SnapshotSeries {
               + " already exists; check whether another node has this node's name");
     }
     manifest = freeSpace(manifest);
-List<Finding> findings = target.add(database, name, stop);
+    List<Finding> findings = target.add(database, name, stop);
     updated = manifest.with(name);
     return new CreatedSnapshot(name, findings);
   }
 
   /// Deletes this node's oldest snapshots while the target needs space, but never its newest.
-private BackupManifest freeSpace(BackupManifest manifest) throws IOException {
-BackupManifest remaining = manifest;
-while (target.needsSpace(database)) {
-List<String> own = listedOf(remaining);
-if (own.size() <= 1) { break; }
-target.remove(own.getFirst());
-LOG.log(System.Logger.Level.WARNING, "deleted a backup to free space name={0}", own.getFirst());
-remaining = remaining.without(own.getFirst());
-}
-return remaining;
-}
+  private BackupManifest freeSpace(BackupManifest manifest) throws IOException {
+    BackupManifest remaining = manifest;
+    while (target.needsSpace(database)) {
+      List<String> own = listedOf(remaining);
+      if (own.size() <= 1) {
+        break;
+      }
+      target.remove(own.getFirst());
+      LOG.log(
+          System.Logger.Level.WARNING, "deleted a backup to free space name={0}", own.getFirst());
+      remaining = remaining.without(own.getFirst());
+    }
+    return remaining;
+  }
 
-/// Deletes this node's oldest snapshots that exceed the retention count.
+  /// Deletes this node's oldest snapshots that exceed the retention count.
   ///
   /// @param newest the snapshot that was just created
   /// @throws IOException if the target does not list it, or a deletion fails

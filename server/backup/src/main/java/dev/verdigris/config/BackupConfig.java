@@ -11,13 +11,21 @@ import org.jspecify.annotations.Nullable;
 /// @param bucket the S3 bucket; null if a directory is used or backups are disabled
 /// @param interval the time between backups
 /// @param keep the maximum number of backups to retain
-/// @param isDefaultFolder whether `folder` is `db.default_backup_folder`, in which backups yield their space to the database
-public record BackupConfig(@Nullable Path folder, @Nullable Bucket bucket, Duration interval, int keep, boolean isDefaultFolder) {
+/// @param isDefaultFolder whether `folder` is `db.default_backup_folder`, in which backups yield
+///     their space to the database
+public record BackupConfig(
+    @Nullable Path folder,
+    @Nullable Bucket bucket,
+    Duration interval,
+    int keep,
+    boolean isDefaultFolder) {
   public static final Duration INTERVAL = Duration.ofDays(1);
   public static final int KEEP = 7;
 
-/// Creates the settings for a destination that the operator has chosen.
-public BackupConfig(@Nullable Path folder, @Nullable Bucket bucket, Duration interval, int keep) { this(folder, bucket, interval, keep, false); }
+  /// Creates the settings for a destination that the operator has chosen.
+  public BackupConfig(@Nullable Path folder, @Nullable Bucket bucket, Duration interval, int keep) {
+    this(folder, bucket, interval, keep, false);
+  }
 
   /// How the bucket's name appears in a request's URL.
   public enum Addressing {

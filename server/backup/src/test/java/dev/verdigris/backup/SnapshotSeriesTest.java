@@ -1,21 +1,21 @@
 package dev.verdigris.backup;
 
-import java.util.Map;
-import java.util.ArrayList;
-import dev.verdigris.model.ActorId;
-import dev.verdigris.store.DiskSpace;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.Objects;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.verdigris.model.ActorId;
 import dev.verdigris.node.storage.BackupProgress;
+import dev.verdigris.store.DiskSpace;
 import dev.verdigris.store.database.ClusterIdentity;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -55,27 +55,32 @@ class SnapshotSeriesTest {
   }
 
   @Test
-void backupsOnTheDatabasesDiskYieldTheirSpaceExceptTheNewest() throws IOException {
-var capacity = new AtomicInteger(4);
-var target = new SharedDiskDirectory(backups, () -> {
-boolean isFull = Objects.requireNonNull(backups.toFile().list()).length >= capacity.get();
-return new DiskSpace(isFull ? 256L << 20 : 1L << 30, 2L << 30);
-});
-var owner = new BackupOwner("b", "0/", Map.of(new ActorId(0, 1), 1L));
-var series = new SnapshotSeries(database("a"), target, 7, () -> owner);
-var names = new ArrayList<String>();
-for (int i = 0; i < 4; i++) {
-names.add(series.add(now.plusSeconds(i), () -> false).name());
-series.prune(names.getLast());
-}
-assertThat(stored()).containsExactlyInAnyOrder(FIRST, names.get(1), names.get(2), names.get(3));
+  void backupsOnTheDatabasesDiskYieldTheirSpaceExceptTheNewest() throws IOException {
+    var capacity = new AtomicInteger(4);
+    var target =
+        new SharedDiskDirectory(
+            backups,
+            () -> {
+              boolean isFull =
+                  Objects.requireNonNull(backups.toFile().list()).length >= capacity.get();
+              return new DiskSpace(isFull ? 256L << 20 : 1L << 30, 2L << 30);
+            });
+    var owner = new BackupOwner("b", "0/", Map.of(new ActorId(0, 1), 1L));
+    var series = new SnapshotSeries(database("a"), target, 7, () -> owner);
+    var names = new ArrayList<String>();
+    for (int i = 0; i < 4; i++) {
+      names.add(series.add(now.plusSeconds(i), () -> false).name());
+      series.prune(names.getLast());
+    }
+    assertThat(stored()).containsExactlyInAnyOrder(FIRST, names.get(1), names.get(2), names.get(3));
 
-capacity.set(0);
-assertThatThrownBy(() -> series.add(now.plusSeconds(9), () -> false)).hasMessageContaining("too little space");
-assertThat(stored()).containsExactlyInAnyOrder(FIRST, names.get(3));
-}
+    capacity.set(0);
+    assertThatThrownBy(() -> series.add(now.plusSeconds(9), () -> false))
+        .hasMessageContaining("too little space");
+    assertThat(stored()).containsExactlyInAnyOrder(FIRST, names.get(3));
+  }
 
-@Test
+  @Test
   void cloneKeepsTheOriginalsBackup() throws IOException {
     Files.move(home.resolve("a"), home.resolve("clone"));
     assertStartsAnotherSeries("clone");

@@ -82,12 +82,16 @@ public interface Component<C> extends AutoCloseable {
   }
 
   /// Returns the roles that this component gives to nodes, by their names. May block briefly.
-default Map<String, String> nodeRoles() { return Map.of(); }
+  default Map<String, String> nodeRoles() {
+    return Map.of();
+  }
 
-/// Returns the hosts whose state this component follows, once it knows them. Does not block.
-default List<HostState> hosts() { return List.of(); }
+  /// Returns the hosts whose state this component follows, once it knows them. Does not block.
+  default List<HostState> hosts() {
+    return List.of();
+  }
 
-/// Removes what this component keeps about a node that is permanently gone. Must be idempotent,
+  /// Removes what this component keeps about a node that is permanently gone. Must be idempotent,
   /// and may block. Components are called in the order in which they start.
   ///
   /// @return a line for the operator, or empty if this component does not know the node

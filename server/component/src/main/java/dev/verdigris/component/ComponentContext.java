@@ -63,9 +63,9 @@ public interface ComponentContext {
   Map<ActorId, String> nodeNames();
 
   /// Returns the hosts of the cluster, or none until the node is ready. Does not block.
-List<HostState> hosts();
+  List<HostState> hosts();
 
-/// Returns the most severe critical problem of the node or a component, if there is one.
+  /// Returns the most severe critical problem of the node or a component, if there is one.
   Health health();
 
   /// Begins a graceful shutdown of the process, and returns.

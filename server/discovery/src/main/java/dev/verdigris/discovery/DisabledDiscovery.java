@@ -1,10 +1,11 @@
 package dev.verdigris.discovery;
 
-import dev.verdigris.component.HostState;
 import dev.verdigris.admin.AdminRequest;
 import dev.verdigris.admin.AdminRoute;
 import dev.verdigris.component.Component;
 import dev.verdigris.component.HealthProblem;
+import dev.verdigris.component.HostState;
+import dev.verdigris.discovery.admin.DeletedKeysRequest;
 import dev.verdigris.discovery.admin.ServiceRequest;
 import dev.verdigris.discovery.frontend.DiscoveryConfig;
 import dev.verdigris.discovery.historyservice.HistoryRequest;
@@ -95,6 +96,7 @@ final class DisabledDiscovery implements Component<DiscoveryConfig> {
         new AdminRoute<AdminRequest>(
             json -> {
               AdminRequest request = ServiceRequest.fromJson(json);
+              request = request == null ? DeletedKeysRequest.fromJson(json) : request;
               return request == null ? HistoryRequest.fromJson(json) : request;
             },
             (_, _) -> {
@@ -106,10 +108,12 @@ final class DisabledDiscovery implements Component<DiscoveryConfig> {
   }
 
   @Override
-public List<HostState> hosts() { HostView current = hosts;
-return current == null ? List.of() : HostsSetup.states(current); }
+  public List<HostState> hosts() {
+    HostView current = hosts;
+    return current == null ? List.of() : HostsSetup.states(current);
+  }
 
-@Override
+  @Override
   public boolean isReady() {
     HostView current = hosts;
     return current != null && current.isStored();

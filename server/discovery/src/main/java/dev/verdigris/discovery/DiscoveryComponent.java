@@ -1,15 +1,17 @@
 package dev.verdigris.discovery;
 
 import dev.verdigris.access.AuditLog;
-import dev.verdigris.component.HostState;
 import dev.verdigris.admin.AdminRoute;
 import dev.verdigris.component.Component;
 import dev.verdigris.component.ComponentContext;
 import dev.verdigris.component.HealthProblem;
+import dev.verdigris.component.HostState;
 import dev.verdigris.component.Metric;
 import dev.verdigris.component.WebRoute;
 import dev.verdigris.component.config.HostName;
+import dev.verdigris.discovery.admin.DeletedKeysRequest;
 import dev.verdigris.discovery.admin.ExplainRoute;
+import dev.verdigris.discovery.admin.KeyRecovery;
 import dev.verdigris.discovery.admin.NodeDirectory;
 import dev.verdigris.discovery.admin.ServiceCommands;
 import dev.verdigris.discovery.admin.ServiceRequest;
@@ -70,6 +72,7 @@ final class DiscoveryComponent implements Component<DiscoveryConfig> {
   private final RegistryService registry;
   private AuditLog audit = new AuditLog(System::currentTimeMillis);
   private final DefinitionFiles files;
+  private final KeyRecovery keyRecovery;
   private final List<FrontEnd<?>> frontEnds = new ArrayList<>();
   private final ShutdownStack created = new ShutdownStack();
   private final ShutdownStack started = new ShutdownStack();
@@ -150,6 +153,7 @@ final class DiscoveryComponent implements Component<DiscoveryConfig> {
             readAuthorities(config.checkCaFile()),
             bugs,
             shutdown);
+    this.keyRecovery = new KeyRecovery(node.store());
     this.files = new DefinitionFiles(registry, node.problems(), node.scheduler());
   }
 
@@ -229,6 +233,7 @@ final class DiscoveryComponent implements Component<DiscoveryConfig> {
       started.add("catalog memory", memory);
       node.store().defineBuiltInView(CatalogTables.INSTANCES_VIEW, CatalogTables.INSTANCES_SELECT);
       HostsSetup.define(node);
+      started.add("deleted keys", keyRecovery.start(node.scheduler()));
       started.add("service registry", registry).start();
       node.setMemberNames(registry.health().names());
       started
@@ -388,9 +393,11 @@ final class DiscoveryComponent implements Component<DiscoveryConfig> {
   }
 
   @Override
-public List<HostState> hosts() { return HostsSetup.states(registry.hosts()); }
+  public List<HostState> hosts() {
+    return HostsSetup.states(registry.hosts());
+  }
 
-@Override
+  @Override
   public Optional<String> removeNode(String name) throws IOException {
     return new NodeDirectory(node.store(), catalog, registry).remove(name);
   }
@@ -404,6 +411,7 @@ public List<HostState> hosts() { return HostsSetup.states(registry.hosts()); }
   public List<AdminRoute<?>> adminRoutes() {
     return withFrontEnds(
         List.<AdminRoute<?>>of(
+            new AdminRoute<DeletedKeysRequest>(DeletedKeysRequest::fromJson, keyRecovery),
             new AdminRoute<ServiceRequest>(
                 ServiceRequest::fromJson, new ServiceCommands(catalog, registry, audit))),
         Component::adminRoutes);

@@ -1,6 +1,5 @@
 package dev.verdigris.pki;
 
-import java.util.Map;
 import dev.verdigris.admin.AdminHandler;
 import dev.verdigris.admin.AdminRoute;
 import dev.verdigris.component.Component;
@@ -18,6 +17,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
@@ -168,16 +168,16 @@ final class PkiComponent implements Component<PkiConfig> {
   }
 
   @Override
-public Map<String, String> nodeRoles() {
-ManagedNode node = managed;
-try {
-return node == null ? Map.of() : new PkiOperations(node, node.pki()).roles();
-} catch (TlsException _) {
-return Map.of(); // `node list` reports the cause.
-}
-}
+  public Map<String, String> nodeRoles() {
+    ManagedNode node = managed;
+    try {
+      return node == null ? Map.of() : new PkiOperations(node, node.pki()).roles();
+    } catch (TlsException _) {
+      return Map.of(); // `node list` reports the cause.
+    }
+  }
 
-@Override
+  @Override
   public Optional<String> removeNode(String name) throws IOException {
     ManagedNode node = managed;
     return node == null ? Optional.empty() : new PkiOperations(node, node.pki()).remove(name);

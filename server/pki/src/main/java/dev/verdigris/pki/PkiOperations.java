@@ -272,15 +272,20 @@ record PkiOperations(ManagedNode node, NodePki pki) {
     return json;
   }
 
-/// Returns the role of each node by its name. A revoked node yields to a successor with the same name.
-Map<String, String> roles() throws TlsException {
-var roles = new TreeMap<String, String>();
-for (Ledger.Entry entry : nodes()) {
-String name = entry.subject().name();
-if (pki.revocations().isRevoked(entry.id())) { roles.putIfAbsent(name, "revoked"); }
-else if (entry.signer() != null) { roles.put(name, "signer"); }
-else { roles.put(name, Lifetimes.isUnattended(entry.id()) ? "unattended" : "member"); }
-}
-return roles;
-}
+  /// Returns the role of each node by its name. A revoked node yields to a successor with the same
+  /// name.
+  Map<String, String> roles() throws TlsException {
+    var roles = new TreeMap<String, String>();
+    for (Ledger.Entry entry : nodes()) {
+      String name = entry.subject().name();
+      if (pki.revocations().isRevoked(entry.id())) {
+        roles.putIfAbsent(name, "revoked");
+      } else if (entry.signer() != null) {
+        roles.put(name, "signer");
+      } else {
+        roles.put(name, Lifetimes.isUnattended(entry.id()) ? "unattended" : "member");
+      }
+    }
+    return roles;
+  }
 }

@@ -309,6 +309,7 @@ public final class ClientSqlAuthorizer implements Authorizer {
         && triggerOrView != null
         && !Names.isDeleteGuard(triggerOrView)
         && !Names.isKeyRecorder(triggerOrView)
+        && !triggerOrView.equals(ProtectedNames.DELETED_KEYS)
         && isOmittedWhenMerging(action, first, second)) {
       return Verdict.IGNORE;
     }
@@ -451,7 +452,11 @@ public final class ClientSqlAuthorizer implements Authorizer {
           DROP_TEMP_INDEX ->
           firstOf(checkName(first), firstOf(checkName(second), checkTableDefinition(second)));
       case OTHER -> "the statement uses an operation that this version does not support";
-      case READ -> ProtectedNames.checkRead(first, second);
+      case READ ->
+          ProtectedNames.DELETED_KEYS.equals(triggerOrView)
+                  && ProtectedNames.DELETED_KEYS.equals(first)
+              ? null
+              : ProtectedNames.checkRead(first, second);
       case SELECT, RECURSIVE, REINDEX, ANALYZE -> null;
     };
   }

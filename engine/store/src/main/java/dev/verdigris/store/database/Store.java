@@ -632,6 +632,12 @@ public final class Store
     writer.runLocal(replica -> BuiltInObjects.replaceRows(replica, table, rows));
   }
 
+  /// Returns the deleted keys of the node's one KV table, which has the columns `key`, `value` and
+  /// `flags`.
+  public DeletedKeys deletedKeys(String table) {
+    return new DeletedKeys(this, writer, reads, table);
+  }
+
   /// Returns which node wrote each cell of a row, or null if this node has no record of the row.
   ///
   /// @param key one value for each key column, which is converted to the column's type. `x'0a'` is

@@ -29,7 +29,13 @@ public final class TableRecovery {
   /// @param table the table's current name
   /// @param where an SQL condition on the backup's rows, or null for all rows
   /// @param isDryRun whether to roll the transaction back
-  public record Request(String table, @Nullable String where, boolean isDryRun) {}
+  /// @param onlyMissing whether the rows that exist keep their values
+  public record Request(
+      String table, @Nullable String where, boolean isDryRun, boolean onlyMissing) {
+    public Request(String table, @Nullable String where, boolean isDryRun) {
+      this(table, where, isDryRun, false);
+    }
+  }
 
   /// What was recovered, or would have been.
   ///
@@ -97,7 +103,7 @@ public final class TableRecovery {
           requireRunning();
           BitSet columns = table.differingColumns(key);
           if (columns != null) {
-            differences.add(key, columns);
+            differences.add(key, request.onlyMissing() ? new BitSet() : columns);
           }
           rowsCompared.incrementAndGet();
         });

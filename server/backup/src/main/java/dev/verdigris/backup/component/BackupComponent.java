@@ -1,10 +1,5 @@
 package dev.verdigris.backup.component;
 
-import java.util.Optional;
-import java.util.LinkedHashMap;
-import dev.verdigris.store.StoreException;
-import java.time.Instant;
-import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.admin.AdminRoute;
 import dev.verdigris.backup.BackupOwner;
 import dev.verdigris.component.Component;
@@ -12,11 +7,16 @@ import dev.verdigris.component.ComponentContext;
 import dev.verdigris.component.Metric;
 import dev.verdigris.config.BackupConfig;
 import dev.verdigris.node.runtime.NodeContext;
+import dev.verdigris.sqlite.SqliteException;
+import dev.verdigris.store.StoreException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -50,16 +50,24 @@ final class BackupComponent implements Component<BackupConfig> {
     Path database = node.settings().storage().database().toAbsolutePath();
     schedule =
         ScheduledBackups.start(
-            config, database, () -> BackupOwner.of(context.nodeName(), node.store()), node.view(), time -> publish(new LatestBackup(context.nodeName(), time, config.interval())));
-}
+            config,
+            database,
+            () -> BackupOwner.of(context.nodeName(), node.store()),
+            node.view(),
+            time -> publish(new LatestBackup(context.nodeName(), time, config.interval())));
+  }
 
-private void publish(LatestBackup backup) {
-try {
-backup.publish(context.node().store().protectedRecords(), Instant.now());
-} catch (StoreException | SqliteException failure) {
-Component.logger(BackupComponent.class).log(System.Logger.Level.WARNING, "cannot report the backup to other nodes reason={0}", failure.getMessage());
-}
-}
+  private void publish(LatestBackup backup) {
+    try {
+      backup.publish(context.node().store().protectedRecords(), Instant.now());
+    } catch (StoreException | SqliteException failure) {
+      Component.logger(BackupComponent.class)
+          .log(
+              System.Logger.Level.WARNING,
+              "cannot report the backup to other nodes reason={0}",
+              failure.getMessage());
+    }
+  }
 
   @Override
   public synchronized void stop() {
@@ -73,18 +81,27 @@ Component.logger(BackupComponent.class).log(System.Logger.Level.WARNING, "cannot
   @Override
   public Map<String, Object> stats() {
     ScheduledBackups current = schedule;
-    if (current == null) { return Map.of(); }
-var stats = new LinkedHashMap<String, @Nullable Object>(current.stats());
-stats.put("default_folder", context.latestConfig(BackupConfig.class).isDefaultFolder());
-return Map.of("backup", stats);
+    if (current == null) {
+      return Map.of();
+    }
+    var stats = new LinkedHashMap<String, @Nullable Object>(current.stats());
+    stats.put("default_folder", context.latestConfig(BackupConfig.class).isDefaultFolder());
+    return Map.of("backup", stats);
   }
 
   @Override
   public List<AdminRoute<?>> adminRoutes() {
-    return List.of(AdminRoute.of(BackupSection.LATEST, (_, replies) -> {
-Optional<LatestBackup> latest = LatestBackup.read(context.node().store().protectedRecords());
-if (latest.isPresent()) { replies.json(latest.get().toJson()); }
-}), AdminRoute.of(
+    return List.of(
+        AdminRoute.of(
+            BackupSection.LATEST,
+            (_, replies) -> {
+              Optional<LatestBackup> latest =
+                  LatestBackup.read(context.node().store().protectedRecords());
+              if (latest.isPresent()) {
+                replies.json(latest.get().toJson());
+              }
+            }),
+        AdminRoute.of(
             BackupSection.UNMANAGED,
             (_, replies) -> {
               List<String> names = listUnmanaged();

@@ -23,14 +23,16 @@ public final class BackupSection implements ComponentType<BackupConfig> {
   public static final AdminRequest UNMANAGED = AdminRequest.named("Backups", "Unmanaged");
 
   /// The admin request for the [LatestBackup] of the cluster. It has no reply if none is known.
-public static final AdminRequest LATEST = AdminRequest.named("Backups", "Latest");
+  public static final AdminRequest LATEST = AdminRequest.named("Backups", "Latest");
 
-private static final long YEAR_SECONDS = 31_536_000;
+  private static final long YEAR_SECONDS = 31_536_000;
 
-  /// `init` sets this. It is outside `[backup]`, because TOML would reject that section if a user appended it again.
-private static final Key<Path> DEFAULT_FOLDER = Key.of("db.default_backup_folder", Types.PATH).reloadable();
+  /// `init` sets this. It is outside `[backup]`, because TOML would reject that section if a user
+  /// appended it again.
+  private static final Key<Path> DEFAULT_FOLDER =
+      Key.of("db.default_backup_folder", Types.PATH).reloadable();
 
-private static final Key<Path> FOLDER = Key.of("backup.folder", Types.PATH).reloadable();
+  private static final Key<Path> FOLDER = Key.of("backup.folder", Types.PATH).reloadable();
   private static final Key<Duration> INTERVAL =
       Key.of("backup.interval_secs", Types.seconds(60, YEAR_SECONDS))
           .orElse(BackupConfig.INTERVAL)
@@ -82,7 +84,9 @@ private static final Key<Path> FOLDER = Key.of("backup.folder", Types.PATH).relo
 
   @Override
   public List<Key<?>> keys() {
-    return List.of(DEFAULT_FOLDER, FOLDER,
+    return List.of(
+        DEFAULT_FOLDER,
+        FOLDER,
         INTERVAL,
         KEEP,
         BUCKET,
@@ -109,18 +113,22 @@ private static final Key<Path> FOLDER = Key.of("backup.folder", Types.PATH).relo
       if (values.isSet(FOLDER)) {
         values.reject("backup.folder and backup.s3 are both set; remove one of them");
       }
-    } else if (values.has("backup") && (!values.isSet(DEFAULT_FOLDER) || !values.misspellings(FOLDER, "backup").isEmpty())) {
+    } else if (values.has("backup")
+        && (!values.isSet(DEFAULT_FOLDER) || !values.misspellings(FOLDER, "backup").isEmpty())) {
       values.require(FOLDER);
     }
   }
 
   @Override
   public BackupConfig read(Values values) {
-    boolean isDefault = values.isSet(DEFAULT_FOLDER) && !values.isSet(FOLDER) && !values.isSet(BUCKET);
-return new BackupConfig(values.find(isDefault ? DEFAULT_FOLDER : FOLDER).orElse(null),
+    boolean isDefault =
+        values.isSet(DEFAULT_FOLDER) && !values.isSet(FOLDER) && !values.isSet(BUCKET);
+    return new BackupConfig(
+        values.find(isDefault ? DEFAULT_FOLDER : FOLDER).orElse(null),
         values.find(BUCKET).map(name -> bucket(name, values)).orElse(null),
         values.get(INTERVAL),
-        Math.toIntExact(values.get(KEEP)), isDefault);
+        Math.toIntExact(values.get(KEEP)),
+        isDefault);
   }
 
   private static BackupConfig.Bucket bucket(String name, Values values) {

@@ -1,9 +1,8 @@
 package dev.verdigris.backup.component;
 
-import dev.verdigris.backup.SharedDiskDirectory;
-import java.util.function.Consumer;
 import dev.verdigris.backup.BackupOwner;
 import dev.verdigris.backup.BackupTarget;
+import dev.verdigris.backup.SharedDiskDirectory;
 import dev.verdigris.backup.SnapshotBucket;
 import dev.verdigris.backup.SnapshotDirectory;
 import dev.verdigris.backup.SnapshotSeries;
@@ -24,6 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -47,7 +47,7 @@ final class ScheduledBackups implements AutoCloseable {
   private final LocalView view;
   private final Duration interval;
   private final InstantSource clock;
-private final Consumer<Instant> onBackup;
+  private final Consumer<Instant> onBackup;
   private final CountDownLatch closed = new CountDownLatch(1);
   private final Thread thread = new Thread(this::run, "backup");
   private Duration retryDelay = RETRY_MIN;
@@ -76,9 +76,15 @@ private final Consumer<Instant> onBackup;
     }
   }
 
-  /// @param onBackup receives the time of the latest backup when the schedule begins, and of each new one
-ScheduledBackups(SnapshotSeries series, LocalView view, Duration interval, InstantSource clock, Consumer<Instant> onBackup) {
-this.onBackup = onBackup;
+  /// @param onBackup receives the time of the latest backup when the schedule begins, and of each
+  ///     new one
+  ScheduledBackups(
+      SnapshotSeries series,
+      LocalView view,
+      Duration interval,
+      InstantSource clock,
+      Consumer<Instant> onBackup) {
+    this.onBackup = onBackup;
     this.view = view;
     this.series = series;
     this.interval = interval;
@@ -88,7 +94,11 @@ this.onBackup = onBackup;
 
   /// Starts the schedule. Returns null if no backup target is configured.
   static @Nullable ScheduledBackups start(
-      BackupConfig config, Path database, Supplier<BackupOwner> owner, LocalView view, Consumer<Instant> onBackup) {
+      BackupConfig config,
+      Path database,
+      Supplier<BackupOwner> owner,
+      LocalView view,
+      Consumer<Instant> onBackup) {
     BackupTarget target = target(config);
     if (target == null) {
       return null;
@@ -98,7 +108,8 @@ this.onBackup = onBackup;
             new SnapshotSeries(database, target, config.keep(), owner),
             view,
             config.interval(),
-            InstantSource.system(), onBackup);
+            InstantSource.system(),
+            onBackup);
     backups.thread.start();
     return backups;
   }
@@ -107,8 +118,12 @@ this.onBackup = onBackup;
     if (config.bucket() != null) {
       return new SnapshotBucket(config.bucket());
     }
-    if (config.folder() == null) { return null; }
-return config.isDefaultFolder() ? new SharedDiskDirectory(config.folder()) : new SnapshotDirectory(config.folder());
+    if (config.folder() == null) {
+      return null;
+    }
+    return config.isDefaultFolder()
+        ? new SharedDiskDirectory(config.folder())
+        : new SnapshotDirectory(config.folder());
   }
 
   private void run() {
@@ -147,8 +162,10 @@ return config.isDefaultFolder() ? new SharedDiskDirectory(config.folder()) : new
     } catch (IOException | RuntimeException _) {
       latest = null; // the first backup attempt will report the problem
     }
-    if (latest != null) { onBackup.accept(latest); }
-Duration since = latest == null ? interval : Duration.between(latest, now);
+    if (latest != null) {
+      onBackup.accept(latest);
+    }
+    Duration since = latest == null ? interval : Duration.between(latest, now);
     return scheduleNext(
         since.isNegative() || since.compareTo(interval) > 0
             ? Duration.ZERO
@@ -175,7 +192,7 @@ Duration since = latest == null ? interval : Duration.between(latest, now);
             snapshot.findings().getFirst());
       }
       removeOld(snapshot.name());
-onBackup.accept(end);
+      onBackup.accept(end);
       retryDelay = RETRY_MIN;
       Duration delay = interval.minus(Duration.between(begin, end));
       return scheduleNext(delay.isNegative() ? Duration.ZERO : delay);

@@ -1,10 +1,9 @@
 package dev.verdigris.discovery.runtime;
 
-import dev.verdigris.component.HostState;
-import java.time.Instant;
-import dev.verdigris.discovery.hosts.Host;
 import dev.verdigris.component.Component;
+import dev.verdigris.component.HostState;
 import dev.verdigris.discovery.checks.NetworkProbes;
+import dev.verdigris.discovery.hosts.Host;
 import dev.verdigris.discovery.hosts.HostTable;
 import dev.verdigris.discovery.hosts.HostView;
 import dev.verdigris.node.runtime.NodeContext;
@@ -13,6 +12,7 @@ import dev.verdigris.store.SqlNames;
 import dev.verdigris.store.StoreException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 
 /// Sets up the view `verdigris_hosts` on a real node.
@@ -51,12 +51,20 @@ public final class HostsSetup {
     }
   }
 
-/// Returns the hosts for the server's commands, or none while they are those of the previous run.
-public static List<HostState> states(HostView view) {
-return view.isReady() ? view.all().values().stream().map(HostsSetup::stateOf).toList() : List.of();
-}
+  /// Returns the hosts for the server's commands, or none while they are those of the previous run.
+  public static List<HostState> states(HostView view) {
+    return view.isReady()
+        ? view.all().values().stream().map(HostsSetup::stateOf).toList()
+        : List.of();
+  }
 
-private static HostState stateOf(Host host) {
-return new HostState(host.name(), host.actor(), host.address(), host.state().label(), Instant.ofEpochMilli(host.changedAtMillis()), host.isSelf());
-}
+  private static HostState stateOf(Host host) {
+    return new HostState(
+        host.name(),
+        host.actor(),
+        host.address(),
+        host.state().label(),
+        Instant.ofEpochMilli(host.changedAtMillis()),
+        host.isSelf());
+  }
 }

@@ -1,12 +1,12 @@
 package dev.verdigris.http.statement;
 
-import dev.verdigris.json.JsonTrees;
 import dev.verdigris.http.message.HttpStatusException;
 import dev.verdigris.http.message.QueryString;
 import dev.verdigris.http.message.RequestBody;
 import dev.verdigris.http.message.RequestMemory;
 import dev.verdigris.http.statement.SqlStatement.NamedValue;
 import dev.verdigris.http.statement.SqlStatement.Parameters;
+import dev.verdigris.json.JsonTrees;
 import dev.verdigris.model.SqlValue;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -1,0 +1,146 @@
+package dev.verdigris.store.database;
+
+import dev.verdigris.crr.types.SqlValues;
+import dev.verdigris.model.SqlValue;
+import dev.verdigris.sqlite.Connection;
+import dev.verdigris.sqlite.Statement;
+import dev.verdigris.store.Deadline;
+import dev.verdigris.store.LocalSession;
+import dev.verdigris.store.ProtectedNames;
+import dev.verdigris.store.SqlNames;
+import dev.verdigris.store.reader.ReadService;
+import dev.verdigris.store.writer.Writer;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Keeps the last value of each key that is deleted from a KV table, by a client or by a merge, so
+/// that the deletion can be undone. Thread-safe.
+///
+/// The values are in a local table that clients cannot read. A temporary trigger fills it, so the
+/// file has no trigger that an earlier release would run.
+public final class DeletedKeys {
+  public static final Duration RETENTION = Duration.ofDays(7);
+
+  /// [#prune] removes the oldest entries beyond this size.
+  static final long BYTES_MAX = 32 << 20;
+
+  private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(30);
+  private static final String NAME = ProtectedNames.DELETED_KEYS;
+
+  /// An entry counts 256 bytes besides its key and value, which also limits their number. `LIMIT`
+  /// keeps SQLite
+  /// from flattening the subquery, and sorting the values with it.
+  private static final String EXPIRED =
+      """
+      SELECT id FROM (
+        SELECT id, deleted_at, sum(bytes) OVER (ORDER BY deleted_at DESC, id DESC) AS total FROM (
+          SELECT rowid AS id, deleted_at, 256 + octet_length(key) + octet_length(value) AS bytes
+          FROM %s LIMIT -1))
+      WHERE deleted_at < ?1 OR total > %d
+      """
+          .formatted(NAME, BYTES_MAX);
+
+  private final Store store;
+  private final Writer writer;
+  private final ReadService reads;
+  private final String table;
+
+  /// @param deletedAt when this node applied the deletion, to the second
+  public record Entry(String key, Instant deletedAt) {}
+
+  DeletedKeys(Store store, Writer writer, ReadService reads, String table) {
+    this.store = store;
+    this.writer = writer;
+    this.reads = reads;
+    this.table = SqlNames.quoted(table);
+  }
+
+  /// Records deletions from now until the store closes. Idempotent.
+  public void startRecording() {
+    // A row without a value only gives an absent key a tombstone, and must not replace its entry.
+    String create =
+        """
+        CREATE TABLE IF NOT EXISTS %1$s (key TEXT PRIMARY KEY, deleted_at INTEGER, flags, value);
+        CREATE TEMP TRIGGER IF NOT EXISTS %1$s AFTER DELETE ON main.%2$s WHEN OLD.value IS NOT NULL
+        BEGIN
+          INSERT INTO %1$s VALUES (OLD.key, unixepoch(), OLD.flags, OLD.value)
+          ON CONFLICT (key) DO UPDATE SET deleted_at = unixepoch(), flags = OLD.flags, value = OLD.value;
+        END
+        """
+            .formatted(NAME, table);
+    writer.runLocal(replica -> replica.writeLocalState(connection -> connection.exec(create)));
+  }
+
+  /// Returns the deleted keys with a prefix that do not exist now, oldest deletion first.
+  public List<Entry> list(String prefix) {
+    String query =
+        """
+        SELECT key, deleted_at FROM %s
+        WHERE key BETWEEN ?1 AND ?1 || x'ff' AND key NOT IN (SELECT key FROM %s) ORDER BY 2, 1
+        """
+            .formatted(NAME, table);
+    return reads.readInternal(
+        reader ->
+            reader
+                .connection()
+                .query(query, prefix)
+                .map(
+                    row ->
+                        new Entry(row.requireText(0), Instant.ofEpochSecond(row.columnLong(1)))));
+  }
+
+  /// Writes keys again in one replicated transaction, unless they exist.
+  ///
+  /// @return those that were written
+  public List<Entry> recover(List<Entry> entries) {
+    var written = new ArrayList<Entry>();
+    store.transactUngrouped(
+        Deadline.after(WRITE_TIMEOUT),
+        session -> {
+          try (Connection reader = store.openReader()) {
+            for (Entry each : entries) {
+              if (recover(reader, session, each.key())) {
+                written.add(each);
+              }
+            }
+          }
+          return true;
+        });
+    return written;
+  }
+
+  private boolean recover(Connection reader, LocalSession session, String key) {
+    List<SqlValue> values =
+        reader
+            .query("SELECT key, value, flags FROM " + NAME + " WHERE key = ?1", key)
+            .first(row -> SqlValues.read(row, 0, 3));
+    if (values == null) {
+      return false;
+    }
+    try (Statement insert =
+        session.prepare(
+            "INSERT OR IGNORE INTO " + table + " (key, value, flags) VALUES (?, ?, ?)")) {
+      SqlValues.bind(insert, 1, values);
+      insert.run();
+    }
+    return session.changes() > 0;
+  }
+
+  /// Removes the entries beyond the retention or the size limit.
+  public void prune(Instant now) {
+    long before = now.minus(RETENTION).getEpochSecond();
+    if (reads.readInternal(reader -> reader.connection().query(EXPIRED, before).exist())) {
+      writer.runLocal(
+          replica -> replica.writeLocalState(connection -> deleteExpired(connection, before)));
+    }
+  }
+
+  private static void deleteExpired(Connection connection, long beforeUnixSeconds) {
+    try (Statement delete =
+        connection.prepare("DELETE FROM " + NAME + " WHERE rowid IN (" + EXPIRED + ")")) {
+      delete.bindLong(1, beforeUnixSeconds).run();
+    }
+  }
+}

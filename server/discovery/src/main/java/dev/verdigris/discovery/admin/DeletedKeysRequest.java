@@ -1,0 +1,65 @@
+package dev.verdigris.discovery.admin;
+
+import dev.verdigris.admin.AdminRequest;
+import dev.verdigris.admin.JsonFields;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// Lists or recovers deleted keys. The node replies with a [Reply] for each.
+///
+/// @param since only keys that were deleted at or after this time are selected
+public record DeletedKeysRequest(
+    Action action, String key, boolean isPrefix, @Nullable Instant since) implements AdminRequest {
+  private static final String GROUP = "Kv";
+
+  public enum Action {
+    LIST("Deleted"),
+    RECOVER("Recover");
+
+    private final String wireName;
+
+    Action(String wireName) {
+      this.wireName = wireName;
+    }
+  }
+
+  /// A key that is deleted, or has been recovered.
+  record Reply(String key, Instant deletedAt) {
+    Map<String, String> toJson() {
+      return new TreeMap<>(Map.of("key", key, "deleted_at", deletedAt.toString()));
+    }
+  }
+
+  @Override
+  public Object toJson() {
+    var arguments = new LinkedHashMap<String, Object>();
+    arguments.put("key", key);
+    arguments.put("recurse", isPrefix);
+    if (since != null) {
+      arguments.put("since", since.toEpochMilli());
+    }
+    return Map.of(GROUP, Map.of(action.wireName, arguments));
+  }
+
+  /// An unknown or mistyped argument is rejected, since ignoring it would write more than intended.
+  public static @Nullable DeletedKeysRequest fromJson(Object json) {
+    for (Action action : Action.values()) {
+      Object arguments = JsonFields.at(json, GROUP, action.wireName);
+      var request =
+          new DeletedKeysRequest(
+              action,
+              JsonFields.text(arguments, "key"),
+              JsonFields.flag(arguments, "recurse"),
+              JsonFields.at(arguments, "since") instanceof Long millis
+                  ? Instant.ofEpochMilli(millis)
+                  : null);
+      if (request.toJson().equals(json)) {
+        return request;
+      }
+    }
+    return null;
+  }
+}

@@ -1,0 +1,98 @@
+package dev.verdigris.discovery.admin;
+
+import dev.verdigris.admin.AdminHandler;
+import dev.verdigris.admin.AdminHandler.Replies;
+import dev.verdigris.component.Component;
+import dev.verdigris.discovery.tables.CatalogTables;
+import dev.verdigris.node.lifecycle.Scheduler;
+import dev.verdigris.sqlite.SqliteException;
+import dev.verdigris.store.StoreException;
+import dev.verdigris.store.database.DeletedKeys;
+import dev.verdigris.store.database.Store;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Objects;
+
+/// Maintains the node's record of deleted keys, and executes the requests for it. Thread-safe.
+public final class KeyRecovery implements AdminHandler<DeletedKeysRequest> {
+  private static final System.Logger LOG = Component.logger(KeyRecovery.class);
+  private static final Duration MAINTENANCE_INTERVAL = Duration.ofMinutes(5);
+
+  /// Of deletions that are further apart, some were probably intended.
+  private static final Duration ONE_MISTAKE_MAX = Duration.ofMinutes(1);
+
+  private final DeletedKeys deleted;
+
+  public KeyRecovery(Store store) {
+    deleted = store.deletedKeys(CatalogTables.KV);
+  }
+
+  /// Starts to record deletions, and applies the limits until the result is closed. On a full disk,
+  /// the node starts anyway.
+  public Scheduler.Task start(Scheduler scheduler) {
+    attempt(deleted::startRecording);
+    return scheduler.repeat(
+        "deleted-keys", MAINTENANCE_INTERVAL, MAINTENANCE_INTERVAL, () -> attempt(this::maintain));
+  }
+
+  private void maintain() {
+    deleted.startRecording();
+    deleted.prune(Instant.now());
+  }
+
+  private static void attempt(Runnable work) {
+    try {
+      work.run();
+    } catch (SqliteException | StoreException failure) {
+      LOG.log(
+          System.Logger.Level.WARNING,
+          "cannot maintain the record of deleted keys, will retry reason={0}",
+          failure.getMessage());
+    }
+  }
+
+  @Override
+  public void handle(DeletedKeysRequest request, Replies replies) throws IOException {
+    List<DeletedKeys.Entry> selected = select(deleted.list(request.key()), request);
+    List<DeletedKeys.Entry> result =
+        switch (request.action()) {
+          case LIST -> selected;
+          case RECOVER -> deleted.recover(selected);
+        };
+    for (DeletedKeys.Entry each : result) {
+      replies.json(new DeletedKeysRequest.Reply(each.key(), each.deletedAt()).toJson());
+    }
+  }
+
+  /// @param withPrefix oldest first
+  /// @throws IllegalArgumentException if a recovery would undo separate deletions without a time
+  static List<DeletedKeys.Entry> select(
+      List<DeletedKeys.Entry> withPrefix, DeletedKeysRequest request) {
+    Instant since =
+        Objects.requireNonNullElse(request.since(), Instant.EPOCH).truncatedTo(ChronoUnit.SECONDS);
+    List<DeletedKeys.Entry> selected =
+        withPrefix.stream()
+            .filter(each -> request.isPrefix() || each.key().equals(request.key()))
+            .filter(each -> !each.deletedAt().isBefore(since))
+            .toList();
+    if (request.action() == DeletedKeysRequest.Action.RECOVER
+        && request.since() == null
+        && !selected.isEmpty()) {
+      Instant first = selected.getFirst().deletedAt();
+      Instant last = selected.getLast().deletedAt();
+      if (first.plus(ONE_MISTAKE_MAX).isBefore(last)) {
+        throw new IllegalArgumentException(
+            "these keys were deleted between "
+                + first
+                + " and "
+                + last
+                + ", some perhaps on purpose; list them with --dry-run, and choose with --since"
+                + " TIME");
+      }
+    }
+    return selected;
+  }
+}
