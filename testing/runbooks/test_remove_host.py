@@ -62,7 +62,8 @@ def test_one_command_on_any_node_removes_a_lost_host(cluster: Cluster) -> None:
         "the lost host", lambda: json.loads(last.run("members", "--problems", "--json"))
     )
     assert (problem["name"], problem["addr"], problem["role"]) == ("lost", lost.address, "member")
-    assert re.search(r"\nlost +\S+ +(unsupervised|down) ", on_terminal(last, "node", "list"))
+    row = re.compile(r"\nlost +\S+ +(unsupervised|down) ")
+    await_true("its state", lambda: row.search(on_terminal(last, "node", "list")))
     assert on_terminal(last, "node", "list", "--corrosion-compat").startswith("{")
     await_true("the removal", lambda: last.try_run("node", "remove", "lost").returncode == 0)
 
