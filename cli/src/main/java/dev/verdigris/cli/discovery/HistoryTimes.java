@@ -7,14 +7,14 @@ import java.time.OffsetDateTime;
 import java.time.OffsetTime;
 
 /// Parses the bounds of a period. A time without an offset is in UTC, like those that the history prints.
-final class HistoryTimes {
+public final class HistoryTimes {
 
   private HistoryTimes() {}
 
   /// @param now the origin of an age
   /// @param latest a time of day means its last occurrence until then
   /// @throws DateTimeException if the text is neither an age nor a time
-  static Instant parse(String text, Instant now, Instant latest) {
+  public static Instant parse(String text, Instant now, Instant latest) {
     Duration age =
         text.matches("\\d{1,5}d")
             ? Duration.ofDays(Long.parseLong(text.substring(0, text.length() - 1)))

@@ -1,13 +1,14 @@
 package dev.verdigris.cli.kv;
 
 import dev.verdigris.admin.RecoverRows;
+import dev.verdigris.cli.discovery.HistoryTimes;
 import dev.verdigris.cli.support.CliCommand;
 import dev.verdigris.cli.support.CommandFailedException;
-import dev.verdigris.cli.support.TimeOption;
 import dev.verdigris.discovery.admin.DeletedKeysRequest;
 import dev.verdigris.discovery.consulapi.kv.KvStore;
 import dev.verdigris.store.SqlNames;
 import java.nio.file.Path;
+import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -74,8 +75,7 @@ final class KvRecoverCommand extends CliCommand implements Runnable {
   }
 
   private long fromNode(String normalized) {
-    Instant start =
-        since == null ? null : TimeOption.parse(spec(), "--since", since, Instant.now());
+    Instant start = since == null ? null : parseSince(since);
     List<@Nullable Object> keys =
         ask(
             new DeletedKeysRequest(
@@ -87,6 +87,18 @@ final class KvRecoverCommand extends CliCommand implements Runnable {
       printList(KvCommand.DELETED_COLUMNS, keys, "");
     }
     return keys.size();
+  }
+
+  private Instant parseSince(String text) {
+    Instant now = Instant.now();
+    try {
+      return Instant.ofEpochMilli(HistoryTimes.parse(text, now, now).toEpochMilli());
+    } catch (DateTimeException | ArithmeticException _) {
+      throw usageError(
+          "--since must be an age such as 90m, or a time such as 22:00 or 2026-03-01T22:00, not '"
+              + text
+              + "'");
+    }
   }
 
   private long fromBackup(String normalized, Path file) {
