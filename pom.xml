@@ -20,6 +20,7 @@
   <modules>
     <module>engine/core</module>
     <module>server/access</module>
+    <module>engine/base</module>
     <module>engine/sqlite</module>
     <module>engine/sql</module>
     <module>engine/crr</module>
@@ -143,6 +144,11 @@
       <dependency>
         <groupId>dev.verdigris</groupId>
         <artifactId>verdigris-access</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.verdigris</groupId>
+        <artifactId>verdigris-base</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

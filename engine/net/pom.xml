@@ -22,6 +22,10 @@
 
   <dependencies>
     <dependency>
+      <groupId>dev.verdigris</groupId>
+      <artifactId>verdigris-base</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-codec-classes-quic</artifactId>
     </dependency>

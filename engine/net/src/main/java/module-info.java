@@ -1,5 +1,6 @@
 /// The transport between nodes: QUIC with mutual TLS, and its certificates.
 module dev.verdigris.net {
+  requires dev.verdigris.base;
   requires static org.jspecify;
   requires io.netty.buffer;
   requires io.netty.codec;

@@ -1,13 +1,9 @@
-/// A SQLite binding built on the Foreign Function and Memory API, JSON encoding of SQLite values,
-/// and the memory plan of the process.
+/// A SQLite binding built on the Foreign Function and Memory API, and JSON encoding of its rows.
 module dev.verdigris.sqlite {
+  requires transitive dev.verdigris.base;
   requires java.sql;
-  requires jdk.management;
   requires org.xerial.sqlitejdbc;
-  requires transitive tools.jackson.core;
   requires static org.jspecify;
 
-  exports dev.verdigris.json;
-  exports dev.verdigris.memory;
   exports dev.verdigris.sqlite;
 }

@@ -3,7 +3,7 @@ package dev.verdigris.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
-import dev.verdigris.net.ReservedPort;
+import dev.verdigris.io.ReservedPort;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;

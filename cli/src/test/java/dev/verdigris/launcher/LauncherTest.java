@@ -37,7 +37,7 @@ class LauncherTest {
       """;
 
   private static final String MEMORY_RULES =
-      "engine/sqlite/src/main/resources/dev/verdigris/memory/memory-rules";
+      "engine/base/src/main/resources/dev/verdigris/memory/memory-rules";
 
   @TempDir private Path directory;
   private Path app = Path.of("");

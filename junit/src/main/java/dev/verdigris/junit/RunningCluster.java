@@ -1,6 +1,6 @@
 package dev.verdigris.junit;
 
-import dev.verdigris.net.ReservedPort;
+import dev.verdigris.io.ReservedPort;
 import dev.verdigris.node.NodeBuilder;
 import dev.verdigris.node.VerdigrisNode;
 import java.io.IOException;

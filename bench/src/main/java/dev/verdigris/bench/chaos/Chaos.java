@@ -2,7 +2,7 @@ package dev.verdigris.bench.chaos;
 
 import dev.verdigris.bench.harness.TempDirectory;
 import dev.verdigris.cli.nodes.Ports;
-import dev.verdigris.net.ReservedPort;
+import dev.verdigris.io.ReservedPort;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

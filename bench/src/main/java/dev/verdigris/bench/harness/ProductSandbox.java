@@ -1,6 +1,6 @@
 package dev.verdigris.bench.harness;
 
-import dev.verdigris.net.ReservedPort;
+import dev.verdigris.io.ReservedPort;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

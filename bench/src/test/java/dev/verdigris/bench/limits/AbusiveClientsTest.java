@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.bench.harness.Programs;
 import dev.verdigris.cli.nodes.Polling;
-import dev.verdigris.net.ReservedPort;
+import dev.verdigris.io.ReservedPort;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -1,6 +1,6 @@
 package dev.verdigris.cli.nodes;
 
-import dev.verdigris.net.ReservedPort;
+import dev.verdigris.io.ReservedPort;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -9,7 +9,7 @@ import dev.verdigris.agent.Agent;
 import dev.verdigris.cli.Cli;
 import dev.verdigris.config.Config;
 import dev.verdigris.consul.ConsulClient;
-import dev.verdigris.net.ReservedPort;
+import dev.verdigris.io.ReservedPort;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

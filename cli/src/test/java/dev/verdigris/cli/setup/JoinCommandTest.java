@@ -8,7 +8,7 @@ import dev.verdigris.agent.Agent;
 import dev.verdigris.cli.Cli;
 import dev.verdigris.config.BackupConfig;
 import dev.verdigris.config.Config;
-import dev.verdigris.net.ReservedPort;
+import dev.verdigris.io.ReservedPort;
 import dev.verdigris.net.tls.CertificateAuthority;
 import dev.verdigris.net.tls.CertificateFiles;
 import dev.verdigris.net.tls.CertificateNames;

@@ -9,7 +9,7 @@ import dev.verdigris.cli.Cli;
 import dev.verdigris.client.Statement;
 import dev.verdigris.client.VerdigrisClient;
 import dev.verdigris.config.Config;
-import dev.verdigris.net.ReservedPort;
+import dev.verdigris.io.ReservedPort;
 import dev.verdigris.templates.Delays;
 import dev.verdigris.templates.HttpQuerySource;
 import dev.verdigris.templates.LiveTemplate;

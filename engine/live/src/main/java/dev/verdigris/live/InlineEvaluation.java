@@ -1,9 +1,9 @@
 package dev.verdigris.live;
 
 import dev.verdigris.json.JsonBytes;
-import dev.verdigris.json.RowValues;
 import dev.verdigris.live.plan.KeyRange;
 import dev.verdigris.model.SqlValue;
+import dev.verdigris.sqlite.RowValues;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.TouchedKeys;
 import dev.verdigris.store.WriteSet;

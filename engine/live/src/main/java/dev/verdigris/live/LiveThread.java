@@ -1,8 +1,8 @@
 package dev.verdigris.live;
 
+import dev.verdigris.concurrent.Threads;
 import dev.verdigris.store.FeedListener;
 import dev.verdigris.store.StoreException;
-import dev.verdigris.store.Threads;
 import java.time.Duration;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;

@@ -2,9 +2,9 @@ package dev.verdigris.live;
 
 import dev.verdigris.hash.SeaHash;
 import dev.verdigris.json.JsonBytes;
-import dev.verdigris.json.RowValues;
 import dev.verdigris.live.plan.RowOrder;
 import dev.verdigris.live.plan.RowQuery;
+import dev.verdigris.sqlite.RowValues;
 import dev.verdigris.sqlite.Statement;
 import java.util.Arrays;
 

@@ -1,9 +1,9 @@
 package dev.verdigris.live;
 
 import dev.verdigris.json.JsonBytes;
-import dev.verdigris.json.RowValues;
 import dev.verdigris.memory.MemoryAccount;
 import dev.verdigris.model.SqlValue;
+import dev.verdigris.sqlite.RowValues;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.SqlNames;
 import java.util.Collection;

@@ -1,7 +1,7 @@
 package dev.verdigris.live;
 
+import dev.verdigris.concurrent.Threads;
 import dev.verdigris.sql.parser.Sql;
-import dev.verdigris.store.Threads;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;

@@ -1,9 +1,9 @@
 package dev.verdigris.live;
 
-import dev.verdigris.json.RowValues;
 import dev.verdigris.live.plan.KeyRange;
 import dev.verdigris.live.plan.Plan;
 import dev.verdigris.memory.MemoryPlan;
+import dev.verdigris.sqlite.RowValues;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.ChangeSource;
 import dev.verdigris.store.WriteSet;

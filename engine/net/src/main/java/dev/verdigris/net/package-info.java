@@ -6,8 +6,6 @@
 /// `QuicTransport` and `BiStream` are thread-safe; the state of each
 /// connection is confined to its event loop. See RFC 9000, 9001, 9002 and 9221, and
 /// `docs/design/transport.md`.
-///
-/// `ReservedPort` provides the loopback ports of local clusters and tests.
 @NullMarked
 package dev.verdigris.net;
 

@@ -2,6 +2,7 @@ package dev.verdigris.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.verdigris.io.ReservedPort;
 import dev.verdigris.net.tls.CertificateAuthority;
 import dev.verdigris.net.tls.TlsIdentity;
 import java.io.IOException;

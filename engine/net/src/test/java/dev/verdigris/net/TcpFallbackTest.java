@@ -5,6 +5,7 @@ import static dev.verdigris.net.Nodes.await;
 import static dev.verdigris.net.Recorder.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.verdigris.io.ReservedPort;
 import dev.verdigris.net.Unreachable.Reason;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

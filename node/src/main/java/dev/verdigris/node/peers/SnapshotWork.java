@@ -1,6 +1,6 @@
 package dev.verdigris.node.peers;
 
-import dev.verdigris.store.Threads;
+import dev.verdigris.concurrent.Threads;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.verdigris.config.Config;
 import dev.verdigris.config.ConfigException;
-import dev.verdigris.net.ReservedPort;
+import dev.verdigris.io.ReservedPort;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;

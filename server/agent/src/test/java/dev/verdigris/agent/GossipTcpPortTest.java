@@ -3,7 +3,7 @@ package dev.verdigris.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.config.Config;
-import dev.verdigris.net.ReservedPort;
+import dev.verdigris.io.ReservedPort;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;

@@ -8,7 +8,7 @@ import dev.verdigris.access.PasswordHash;
 import dev.verdigris.access.TokenHash;
 import dev.verdigris.agent.users.UserRequest;
 import dev.verdigris.agent.users.UserRequest.Changes;
-import dev.verdigris.net.ReservedPort;
+import dev.verdigris.io.ReservedPort;
 import dev.verdigris.store.Deadline;
 import java.io.IOException;
 import java.io.InputStream;

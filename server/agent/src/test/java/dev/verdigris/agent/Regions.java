@@ -7,7 +7,7 @@ import dev.verdigris.client.Statement;
 import dev.verdigris.client.VerdigrisClient;
 import dev.verdigris.component.config.Types;
 import dev.verdigris.config.Config;
-import dev.verdigris.net.ReservedPort;
+import dev.verdigris.io.ReservedPort;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.verdigris.config.Config;
+import dev.verdigris.io.ReservedPort;
 import dev.verdigris.live.LiveInfo;
 import dev.verdigris.live.Start;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Position;
-import dev.verdigris.net.ReservedPort;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.Deadline;
 import dev.verdigris.store.IdempotencyKeys;

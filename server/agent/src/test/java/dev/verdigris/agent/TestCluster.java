@@ -1,7 +1,7 @@
 package dev.verdigris.agent;
 
 import dev.verdigris.config.Config;
-import dev.verdigris.net.ReservedPort;
+import dev.verdigris.io.ReservedPort;
 import dev.verdigris.net.tls.CertificateAuthority;
 import dev.verdigris.net.tls.CertificateFiles;
 import dev.verdigris.net.tls.TlsException;

@@ -2,7 +2,7 @@ package dev.verdigris.backup;
 
 import static org.awaitility.Awaitility.await;
 
-import dev.verdigris.net.ReservedPort;
+import dev.verdigris.io.ReservedPort;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;

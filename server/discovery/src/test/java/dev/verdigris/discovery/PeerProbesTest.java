@@ -8,7 +8,7 @@ import dev.verdigris.discovery.TestNodes.TestNode;
 import dev.verdigris.discovery.catalog.Topic;
 import dev.verdigris.discovery.healthtracker.Explanation;
 import dev.verdigris.discovery.model.NodeLiveness;
-import dev.verdigris.net.ReservedPort;
+import dev.verdigris.io.ReservedPort;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -1,6 +1,6 @@
 package dev.verdigris.discovery;
 
-import dev.verdigris.net.ReservedPort;
+import dev.verdigris.io.ReservedPort;
 import dev.verdigris.node.settings.GossipSettings;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.verdigris.component.SslContexts;
 import dev.verdigris.component.sockets.AddressSet;
 import dev.verdigris.component.sockets.SocketBinder;
-import dev.verdigris.net.ReservedPort;
+import dev.verdigris.io.ReservedPort;
 import dev.verdigris.net.tls.CertificateAuthority;
 import dev.verdigris.net.tls.CertificateFiles;
 import dev.verdigris.net.tls.KeyFiles;

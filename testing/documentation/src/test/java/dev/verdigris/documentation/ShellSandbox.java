@@ -1,6 +1,6 @@
 package dev.verdigris.documentation;
 
-import dev.verdigris.net.ReservedPort;
+import dev.verdigris.io.ReservedPort;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

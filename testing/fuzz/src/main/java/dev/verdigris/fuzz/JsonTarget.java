@@ -20,7 +20,7 @@ final class JsonTarget extends TextTarget {
   @Override
   List<String> exampleFiles() {
     return List.of(
-        "engine/sqlite/src/test/**/Json*Test.java",
+        "engine/base/src/test/**/Json*Test.java",
         "server/postgres/src/test/**/*Json*Test.java",
         "docs/guides/service-discovery.md");
   }

@@ -2,7 +2,6 @@ package dev.verdigris.store.connection;
 
 import dev.verdigris.crr.tables.CrsqliteFunctions;
 import dev.verdigris.crr.versions.ViewFunctions;
-import dev.verdigris.json.JsonContains;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.FunctionFlag;
 import dev.verdigris.sqlite.GenerateSeries;

@@ -2,10 +2,10 @@ package dev.verdigris.store.maintenance;
 
 import static dev.verdigris.store.StoreLog.LOG;
 
+import dev.verdigris.concurrent.Threads;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.DiskSpace;
 import dev.verdigris.store.StoreException;
-import dev.verdigris.store.Threads;
 import dev.verdigris.store.writer.DiskMonitor;
 import dev.verdigris.store.writer.Writer;
 import java.io.File;

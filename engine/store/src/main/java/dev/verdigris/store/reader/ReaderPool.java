@@ -1,5 +1,6 @@
 package dev.verdigris.store.reader;
 
+import dev.verdigris.concurrent.Threads;
 import dev.verdigris.crr.check.Digests;
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.MemberTable;
@@ -10,7 +11,6 @@ import dev.verdigris.store.Deadline;
 import dev.verdigris.store.ReaderActivity;
 import dev.verdigris.store.StatementInfo;
 import dev.verdigris.store.StoreException;
-import dev.verdigris.store.Threads;
 import dev.verdigris.store.TrackedStatement;
 import dev.verdigris.store.concurrent.BlockingResult;
 import dev.verdigris.store.concurrent.WrappedCheckedException;

@@ -1,12 +1,12 @@
 package dev.verdigris.store.writer;
 
+import dev.verdigris.concurrent.Threads;
 import dev.verdigris.model.InvariantViolationError;
 import dev.verdigris.sqlite.Checkpoint;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.Deadline;
 import dev.verdigris.store.LocalResult;
 import dev.verdigris.store.StoreException;
-import dev.verdigris.store.Threads;
 import dev.verdigris.store.concurrent.BlockingResult;
 import dev.verdigris.store.connection.Connections;
 import dev.verdigris.store.replica.ReplicaCore;

@@ -1,12 +1,12 @@
 package dev.verdigris.store.testing;
 
 import dev.verdigris.json.JsonBytes;
-import dev.verdigris.json.RowValues;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.VersionRange;
 import dev.verdigris.protocol.Need;
+import dev.verdigris.sqlite.RowValues;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.Deadline;
 import dev.verdigris.store.LocalResult;

@@ -2,7 +2,7 @@ package dev.verdigris.discovery.checks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.verdigris.net.ReservedPort;
+import dev.verdigris.io.ReservedPort;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;

@@ -7,7 +7,7 @@ import static dev.verdigris.discovery.dns.DnsFixture.withEdns;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.verdigris.net.ReservedPort;
+import dev.verdigris.io.ReservedPort;
 import dev.verdigris.node.status.NodeProblem;
 import java.io.IOException;
 import java.net.InetSocketAddress;

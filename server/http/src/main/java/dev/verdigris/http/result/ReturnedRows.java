@@ -3,8 +3,8 @@ package dev.verdigris.http.result;
 import dev.verdigris.http.message.RequestMemory;
 import dev.verdigris.http.statement.SqlFailureException;
 import dev.verdigris.json.JsonBytes;
-import dev.verdigris.json.RowValues;
 import dev.verdigris.memory.MemoryPlan;
+import dev.verdigris.sqlite.RowValues;
 import dev.verdigris.sqlite.Statement;
 
 /// Serializes the `RETURNING` rows of one transaction as JSON.

@@ -2,7 +2,7 @@ package dev.verdigris.http.result;
 
 import dev.verdigris.http.statement.SqlFailureException;
 import dev.verdigris.json.JsonBytes;
-import dev.verdigris.json.RowValues;
+import dev.verdigris.sqlite.RowValues;
 import dev.verdigris.sqlite.Statement;
 import java.nio.charset.StandardCharsets;
 import java.util.stream.IntStream;

@@ -1,8 +1,7 @@
-package dev.verdigris.json;
+package dev.verdigris.sqlite;
 
+import dev.verdigris.json.JsonBytes;
 import dev.verdigris.memory.MemoryPlan;
-import dev.verdigris.sqlite.Statement;
-import dev.verdigris.sqlite.ValueType;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.function.Consumer;
@@ -192,11 +191,18 @@ public final class RowValues {
         if (bytesLeft < 0) {
           throw new UnsendableRowException("a row has more than " + ROW_BYTES_MAX + " bytes");
         }
-        long malformed = type == ValueType.TEXT ? Utf8.firstMalformed(bytes) : -1;
-        if (malformed >= 0) {
-          throw unsendable(i, new JsonBytes.MalformedTextException((int) malformed));
+        if (type == ValueType.TEXT) {
+          requireUtf8(i, bytes);
         }
       }
+    }
+  }
+
+  private static void requireUtf8(int column, MemorySegment text) {
+    try {
+      JsonBytes.requireUtf8(text);
+    } catch (JsonBytes.MalformedTextException malformed) {
+      throw unsendable(column, malformed);
     }
   }
 

@@ -165,7 +165,7 @@ public final class JsonBytes {
   }
 
   /// Appends a slice of a blob as comma-separated numbers, without brackets.
-  JsonBytes blobSlice(MemorySegment part) {
+  public JsonBytes blobSlice(MemorySegment part) {
     for (long i = 0; i < part.byteSize(); i++) {
       if (i > 0) {
         raw(',');
@@ -203,10 +203,20 @@ public final class JsonBytes {
     return raw('"').stringSlice(utf8).raw('"');
   }
 
+  /// Validates text before any of it is appended.
+  ///
+  /// @throws MalformedTextException if `text` is not valid UTF-8
+  public static void requireUtf8(MemorySegment text) {
+    long malformed = Utf8.firstMalformed(text);
+    if (malformed >= 0) {
+      throw new MalformedTextException((int) malformed);
+    }
+  }
+
   /// Appends string content without the quotes. `utf8` must not begin or end inside a character.
   ///
   /// @throws MalformedTextException as for [#string(MemorySegment)]
-  JsonBytes stringSlice(MemorySegment utf8) {
+  public JsonBytes stringSlice(MemorySegment utf8) {
     int size = Math.toIntExact(utf8.byteSize());
     reserve(size);
     MemorySegment.copy(utf8, ValueLayout.JAVA_BYTE, 0, bytes, length, size);

@@ -1,5 +1,6 @@
-package dev.verdigris.json;
+package dev.verdigris.store.connection;
 
+import dev.verdigris.json.JsonText;
 import dev.verdigris.sqlite.Arguments;
 import dev.verdigris.sqlite.FunctionResult;
 import dev.verdigris.sqlite.ScalarFunction;
@@ -11,10 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// exists in `value` with a value that recursively contains the selector's. Non-objects must be
 /// equal, and numbers must also have the same type: `1` does not equal `1.0`. Invalid JSON fails
 /// the statement. A NULL argument returns NULL.
-public final class JsonContains implements ScalarFunction {
-  /// Creates the function. It is stateless, so connections can share one instance.
-  public JsonContains() {}
-
+final class JsonContains implements ScalarFunction {
   @Override
   public void call(Arguments arguments, FunctionResult result) {
     String selector = arguments.textAt(0);

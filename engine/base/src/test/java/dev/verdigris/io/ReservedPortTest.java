@@ -1,4 +1,4 @@
-package dev.verdigris.net;
+package dev.verdigris.io;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

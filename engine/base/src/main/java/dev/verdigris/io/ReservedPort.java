@@ -1,4 +1,4 @@
-package dev.verdigris.net;
+package dev.verdigris.io;
 
 import java.io.Closeable;
 import java.io.IOException;

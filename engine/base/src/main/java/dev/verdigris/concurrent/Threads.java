@@ -1,8 +1,8 @@
-package dev.verdigris.store;
+package dev.verdigris.concurrent;
 
 import java.util.concurrent.CountDownLatch;
 
-/// Uninterruptible waits for threads that use the database.
+/// Uninterruptible waits, for callers that must not release what another thread still uses.
 public final class Threads {
   private Threads() {}
 
