@@ -2,11 +2,12 @@ package dev.verdigris.cli.consul;
 
 import dev.verdigris.cli.output.Toml;
 import dev.verdigris.config.ConfigSource;
+import dev.verdigris.io.AtomicFiles;
+import dev.verdigris.io.AtomicFiles.Access;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Collection;
 import java.util.List;
@@ -38,14 +39,6 @@ record ConfigFragment(Path file) {
       Files.createDirectories(directory);
       Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
     }
-    Path next = directory.resolve("." + file.getFileName());
-    Files.writeString(
-        next,
-        text,
-        StandardOpenOption.CREATE,
-        StandardOpenOption.TRUNCATE_EXISTING,
-        StandardOpenOption.SYNC);
-    Files.setPosixFilePermissions(next, PosixFilePermissions.fromString("rw-r--r--"));
-    Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+    AtomicFiles.replace(file, text.getBytes(StandardCharsets.UTF_8), Access.exactly("rw-r--r--"));
   }
 }

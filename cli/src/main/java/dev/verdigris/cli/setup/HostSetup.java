@@ -16,6 +16,7 @@ import dev.verdigris.config.BackupConfig;
 import dev.verdigris.config.Config;
 import dev.verdigris.config.ConfigException;
 import dev.verdigris.discovery.frontend.DiscoveryConfig;
+import dev.verdigris.io.AtomicFiles;
 import dev.verdigris.net.HostAddresses;
 import dev.verdigris.net.tls.CertificateFiles;
 import dev.verdigris.net.tls.TlsException;
@@ -260,7 +261,7 @@ final class HostSetup {
           StandardCopyOption.COPY_ATTRIBUTES,
           StandardCopyOption.REPLACE_EXISTING);
       Files.writeString(next, text, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.SYNC);
-      Files.move(next, layout.config(), StandardCopyOption.ATOMIC_MOVE);
+      AtomicFiles.rename(next, layout.config());
     } else {
       writePublic(layout.config(), text.getBytes(StandardCharsets.UTF_8));
     }

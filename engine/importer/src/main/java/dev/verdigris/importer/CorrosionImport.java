@@ -1,10 +1,10 @@
 package dev.verdigris.importer;
 
 import static dev.verdigris.importer.ImportFiles.sibling;
-import static dev.verdigris.importer.ImportFiles.sync;
 
 import dev.verdigris.crr.types.CheckReport;
 import dev.verdigris.importer.DatabaseBuilder.Contents;
+import dev.verdigris.io.AtomicFiles;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Timestamp;
@@ -133,7 +133,7 @@ public final class CorrosionImport {
             : importPartialVersions(source, building, contents, explicitActor == null);
     check(building);
     file.requireUnchanged();
-    sync(building);
+    AtomicFiles.sync(building);
     return report;
   }
 
@@ -180,6 +180,6 @@ public final class CorrosionImport {
     } catch (UnsupportedOperationException | FileSystemException _) { // no hard links here
       Files.move(building, to); // can replace only a file that is created at the same instant
     }
-    sync(Objects.requireNonNull(to.getParent()));
+    AtomicFiles.sync(Objects.requireNonNull(to.getParent()));
   }
 }

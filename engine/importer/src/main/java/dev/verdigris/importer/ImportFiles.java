@@ -1,11 +1,9 @@
 package dev.verdigris.importer;
 
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -60,13 +58,5 @@ record ImportFiles(Path target) implements AutoCloseable {
 
   static Path sibling(Path file, String suffix) {
     return file.resolveSibling(file.getFileName() + suffix);
-  }
-
-  static void sync(Path path) throws IOException {
-    StandardOpenOption option =
-        Files.isDirectory(path) ? StandardOpenOption.READ : StandardOpenOption.WRITE;
-    try (FileChannel file = FileChannel.open(path, option)) {
-      file.force(true);
-    }
   }
 }

@@ -1,5 +1,6 @@
 package dev.verdigris.importer;
 
+import dev.verdigris.io.AtomicFiles;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.sqlite.SqliteException;
@@ -41,10 +42,8 @@ public final class InPlaceImport {
         Files.deleteIfExists(ImportFiles.sibling(file, suffix));
       }
       Path original = keepOriginal(file, files);
-      Path directory = file.resolveSibling("");
-      ImportFiles.sync(directory);
-      Files.move(files.database(), file, StandardCopyOption.ATOMIC_MOVE);
-      ImportFiles.sync(directory);
+      AtomicFiles.sync(file.resolveSibling(""));
+      AtomicFiles.rename(files.database(), file);
       return new Result(report, original);
     } catch (SqliteException failure) {
       throw ImportException.of(database, failure);
@@ -65,7 +64,7 @@ public final class InPlaceImport {
     } catch (UnsupportedOperationException | FileSystemException _) { // no hard links here
       Path copy = ImportFiles.sibling(files.database(), "-original");
       Files.copy(file, copy, StandardCopyOption.REPLACE_EXISTING);
-      ImportFiles.sync(copy);
+      AtomicFiles.sync(copy);
       return Files.move(copy, original);
     }
   }

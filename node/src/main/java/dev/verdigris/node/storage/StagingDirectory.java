@@ -1,16 +1,15 @@
 package dev.verdigris.node.storage;
 
+import dev.verdigris.io.AtomicFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.Stream;
 
 /// A temporary directory next to a target file, in which the file is built before it is renamed
@@ -65,17 +64,8 @@ public final class StagingDirectory implements AutoCloseable {
   /// Atomically and durably renames a staged file to the target. Readers see either the previous
   /// file or the complete new one.
   public void publish(Path staged) throws IOException {
-    sync(staged);
-    Files.move(staged, target, StandardCopyOption.ATOMIC_MOVE);
-    sync(Objects.requireNonNull(target.getParent()));
-  }
-
-  public static void sync(Path path) throws IOException {
-    StandardOpenOption option =
-        Files.isDirectory(path) ? StandardOpenOption.READ : StandardOpenOption.WRITE;
-    try (FileChannel file = FileChannel.open(path, option)) {
-      file.force(true);
-    }
+    AtomicFiles.sync(staged);
+    AtomicFiles.rename(staged, target);
   }
 
   private void clear() throws IOException {

@@ -144,6 +144,7 @@ public final class AdminSocket implements AutoCloseable {
     try (SocketPath shortPath = SocketPath.to(temporary)) {
       server.bind(shortPath.address());
       Files.setPosixFilePermissions(temporary, PosixFilePermissions.fromString("rw-------"));
+      // A socket does not outlive its process, so it needs none of the syncs of AtomicFiles.
       Files.move(
           temporary,
           socketPath,

@@ -1,5 +1,6 @@
 package dev.verdigris.pki;
 
+import dev.verdigris.io.AtomicFiles;
 import dev.verdigris.net.tls.CertificateAuthority;
 import dev.verdigris.net.tls.CertificateFiles;
 import dev.verdigris.net.tls.Credentials;
@@ -9,7 +10,6 @@ import dev.verdigris.node.files.FileProblem;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.KeyPair;
@@ -186,7 +186,7 @@ final class SigningKeys {
     CertificateFiles.writeKey(pending, next.key(), CertificateFiles.Existing.REPLACE);
     trust.adopt(List.of(Chains.encode(rotation)));
     try {
-      Files.move(pending, files.authorityKey(), StandardCopyOption.ATOMIC_MOVE);
+      AtomicFiles.rename(pending, files.authorityKey());
     } catch (IOException failure) {
       throw new PkiException("cannot rename " + FileProblem.describeWithPath(failure), failure);
     }

@@ -1,30 +1,22 @@
 package dev.verdigris.templates;
 
+import dev.verdigris.io.AtomicFiles;
+import dev.verdigris.io.AtomicFiles.Access;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.Objects;
-import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /// The output file of a template. It is replaced atomically: readers see either the old or the new
 /// content, even after a power failure.
 final class OutputFile {
-  private static final FileAttribute<?>[] PRIVATE = {
-    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))
-  };
-
   private final Path configuredPath;
 
   OutputFile(Path configuredPath) {
@@ -66,16 +58,8 @@ final class OutputFile {
     // a killed process is removed by the next process with that ID, which in a container is always
     // 1.
     Path temporary = hiddenSibling(file, "." + ProcessHandle.current().pid() + ".new");
-    Files.deleteIfExists(temporary);
-    try {
-      write(temporary, content, exists ? attributes(file) : null);
-      Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
-    } finally {
-      Files.deleteIfExists(temporary);
-    }
-    try (var entries = FileChannel.open(directory, StandardOpenOption.READ)) {
-      entries.force(true);
-    }
+    AtomicFiles.replace(
+        file, temporary, content, exists ? accessOf(file) : Access.atMost("rw-rw-rw-"));
     return true;
   }
 
@@ -93,22 +77,9 @@ final class OutputFile {
     return file.resolveSibling("." + file.getFileName() + suffix);
   }
 
-  /// @param original the owner and mode to apply; null for the defaults of a new file
-  private static void write(Path file, byte[] content, @Nullable PosixFileAttributes original)
-      throws IOException {
-    // The file must stay private until it has its final mode.
-    FileAttribute<?>[] mode = original == null ? new FileAttribute<?>[0] : PRIVATE;
-    try (var out =
-        FileChannel.open(
-            file, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), mode)) {
-      for (var rest = ByteBuffer.wrap(content); rest.hasRemaining(); ) {
-        out.write(rest);
-      }
-      if (original != null) {
-        copyOwnerAndMode(file, original);
-      }
-      out.force(true);
-    }
+  private static Access accessOf(Path file) throws IOException {
+    PosixFileAttributes original = Files.readAttributes(file, PosixFileAttributes.class);
+    return Access.setBy(replacement -> copyOwnerAndMode(replacement, original));
   }
 
   private static void copyOwnerAndMode(Path file, PosixFileAttributes original) throws IOException {
@@ -134,9 +105,5 @@ final class OutputFile {
               + current.owner().getName());
     }
     view.setPermissions(original.permissions());
-  }
-
-  private static PosixFileAttributes attributes(Path file) throws IOException {
-    return Files.readAttributes(file, PosixFileAttributes.class);
   }
 }

@@ -1,23 +1,18 @@
 package dev.verdigris.net.tls;
 
+import dev.verdigris.io.AtomicFiles;
+import dev.verdigris.io.AtomicFiles.Access;
 import dev.verdigris.net.tls.TlsException.Code;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.StringWriter;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.PrivateKey;
 import java.security.cert.CRLException;
 import java.security.cert.Certificate;
@@ -29,7 +24,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import org.bouncycastle.asn1.ASN1Integer;
 import org.bouncycastle.asn1.ASN1Sequence;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
@@ -338,60 +332,21 @@ public final class CertificateFiles {
     return text.toString().getBytes(StandardCharsets.US_ASCII);
   }
 
-  /// Writes a temporary file, calls fsync and installs it atomically, so a reader sees the old file
-  /// or the new one.
-  ///
-  /// If an existing file must not be replaced, the new one is installed as a hard link. Unlike a
-  /// rename, that fails atomically when the name exists.
   private static void write(Path file, byte[] content, String mode, Existing existing)
       throws TlsException {
     Path target = file.toAbsolutePath();
-    Path directory = target.getParent();
-    if (directory == null) {
+    if (target.getParent() == null) {
       throw new TlsException(Code.FILE, "not a file: " + file);
     }
     try {
-      Path temporary =
-          Files.createTempFile(directory, ".verdigris", ".tmp", attributes(directory, mode));
-      try {
-        writeAndSync(temporary, content);
-        if (existing == Existing.REPLACE) {
-          Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
-        } else {
-          Files.createLink(target, temporary);
-        }
-        syncDirectory(directory);
-      } finally {
-        Files.deleteIfExists(temporary);
+      switch (existing) {
+        case REPLACE -> AtomicFiles.replace(target, content, Access.atMost(mode));
+        case FAIL -> AtomicFiles.create(target, content, Access.atMost(mode));
       }
     } catch (FileAlreadyExistsException e) {
       throw new TlsException(Code.EXISTS, file + " already exists", e);
     } catch (IOException e) {
       throw new TlsException(Code.FILE, "cannot write " + file + ": " + reason(e), e);
-    }
-  }
-
-  private static FileAttribute<?>[] attributes(Path directory, String mode) {
-    if (!directory.getFileSystem().supportedFileAttributeViews().contains("posix")) {
-      return new FileAttribute<?>[0];
-    }
-    Set<PosixFilePermission> permissions = PosixFilePermissions.fromString(mode);
-    return new FileAttribute<?>[] {PosixFilePermissions.asFileAttribute(permissions)};
-  }
-
-  private static void writeAndSync(Path file, byte[] content) throws IOException {
-    try (var channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
-      var buffer = ByteBuffer.wrap(content);
-      while (buffer.hasRemaining()) {
-        channel.write(buffer);
-      }
-      channel.force(true);
-    }
-  }
-
-  private static void syncDirectory(Path directory) throws IOException {
-    try (var channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-      channel.force(true);
     }
   }
 }
