@@ -1,6 +1,7 @@
 package dev.verdigris.cli.service;
 
 import dev.verdigris.component.sockets.SocketStore;
+import dev.verdigris.concurrent.TaskThread;
 import java.io.File;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
@@ -124,21 +125,14 @@ final class DescriptorStore implements SocketStore {
   /// or a restart as a new actor waits for the disk.
   void limitHoldTo(Duration holdMax) {
     Duration interval = holdMax.dividedBy(UNUSED_POLLS_MAX);
-    Thread.ofPlatform().daemon().name("kept-sockets").start(() -> pollEvery(interval));
+    var thread = new TaskThread(Thread.ofPlatform().daemon().name("kept-sockets"));
+    var _ = thread.repeat(interval, interval, this::poll);
   }
 
-  private void pollEvery(Duration interval) {
-    try {
-      while (true) {
-        Thread.sleep(interval);
-        if (releaseExpired()) {
-          LOG.log(
-              Level.WARNING,
-              "released the kept sockets; clients are refused until the node serves");
-        }
-      }
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
+  private void poll() {
+    if (releaseExpired()) {
+      LOG.log(
+          Level.WARNING, "released the kept sockets; clients are refused until the node serves");
     }
   }
 

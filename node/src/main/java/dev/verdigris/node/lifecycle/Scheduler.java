@@ -1,10 +1,8 @@
 package dev.verdigris.node.lifecycle;
 
+import dev.verdigris.concurrent.TaskThread;
 import java.time.Duration;
 import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the periodic tasks of one actor. Thread-safe.
@@ -13,15 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// so that a stalled disk delays neither stall detection nor another task. An exception goes to the
 /// uncaught exception handler, and the task runs again in its next period.
 public final class Scheduler implements AutoCloseable {
-  private final ScheduledThreadPoolExecutor timer =
-      new ScheduledThreadPoolExecutor(
-          1,
-          Thread.ofPlatform().daemon().name("scheduler").factory(),
-          new ThreadPoolExecutor.DiscardPolicy());
-
-  public Scheduler() {
-    timer.setRemoveOnCancelPolicy(true);
-  }
+  private final TaskThread timer = new TaskThread(Thread.ofPlatform().daemon().name("scheduler"));
 
   /// Runs an action that may block once per period, starting after `delay`. A period is skipped while
   /// the previous run lasts. The action must not call SQLite directly, as it runs on a virtual thread.
@@ -38,7 +28,7 @@ public final class Scheduler implements AutoCloseable {
   /// Starts no further runs. The owner of each task closes it, which ends a run in progress.
   @Override
   public void close() {
-    timer.shutdown();
+    timer.stop();
   }
 
   private static void run(Runnable action) {
@@ -46,9 +36,6 @@ public final class Scheduler implements AutoCloseable {
       action.run();
     } catch (NodeStoppingException _) {
       // The task is about to be closed.
-    } catch (RuntimeException | Error failure) {
-      Thread thread = Thread.currentThread();
-      thread.getUncaughtExceptionHandler().uncaughtException(thread, failure);
     }
   }
 
@@ -60,9 +47,7 @@ public final class Scheduler implements AutoCloseable {
     private Task() {}
 
     private synchronized Task schedule(Duration delay, Duration period, Runnable tick) {
-      ticks =
-          timer.scheduleWithFixedDelay(
-              () -> run(tick), delay.toNanos(), period.toNanos(), TimeUnit.NANOSECONDS);
+      ticks = timer.repeat(delay, period, () -> run(tick));
       return this;
     }
 

@@ -9,6 +9,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// Timers identified by key. Starting a running timer replaces it. Confined to the event loop.
+///
+/// They are data, not scheduled tasks, so that [Loop] can process queued inputs before an expired timer.
 final class Timers {
   private record Entry(Moment due, long order, TimerKey key) implements Comparable<Entry> {
     @Override

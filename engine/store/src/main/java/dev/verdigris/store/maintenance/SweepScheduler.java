@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.function.LongSupplier;
 
 /// Enforces the pauses between the steps of sweeps, however often commits wake the maintenance
-/// thread. Not thread-safe.
+/// thread. It only computes how long that thread waits, and has no timer. Not thread-safe.
 final class SweepScheduler {
   /// A scan of the whole database that runs in small steps.
   @FunctionalInterface

@@ -1,5 +1,6 @@
 package dev.verdigris.discovery.runtime;
 
+import dev.verdigris.concurrent.TaskThread;
 import dev.verdigris.discovery.environment.TaskQueue;
 import dev.verdigris.discovery.environment.TaskQueue.Timer;
 import dev.verdigris.node.lifecycle.NodeStoppingException;
@@ -7,39 +8,39 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /// A [TaskQueue] with a platform thread of its own. Thread-safe.
 public final class Worker implements TaskQueue {
-  private final Consumer<Throwable> onBug;
-  private final ScheduledThreadPoolExecutor executor;
+  private final TaskThread thread;
 
   /// @param onBug receives what a task throws, unless its caller waits for it
   public Worker(String name, Consumer<Throwable> onBug) {
-    this.onBug = onBug;
-    executor =
-        new ScheduledThreadPoolExecutor(1, Thread.ofPlatform().name(name).factory(), (_, _) -> {});
-    executor.setRemoveOnCancelPolicy(true);
-    executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+    thread =
+        new TaskThread(
+            Thread.ofPlatform().name(name),
+            failure -> {
+              // If the node is stopping, the component is about to be stopped too.
+              if (!(failure instanceof NodeStoppingException)) {
+                onBug.accept(failure);
+              }
+            });
   }
 
   @Override
   public void execute(Runnable task) {
-    executor.execute(guarded(task));
+    thread.execute(task);
   }
 
   @Override
   public Timer schedule(Duration delay, Runnable task) {
-    Future<?> scheduled = executor.schedule(guarded(task), delay.toNanos(), TimeUnit.NANOSECONDS);
+    Future<?> scheduled = thread.schedule(delay, task);
     return () -> scheduled.cancel(false);
   }
 
   @Override
   public void repeat(Duration interval, Runnable task) {
-    long nanos = interval.toNanos();
-    var _ = executor.scheduleWithFixedDelay(guarded(task), nanos, nanos, TimeUnit.NANOSECONDS);
+    var _ = thread.repeat(interval, interval, task);
   }
 
   /// Runs a task and waits for it, even if the caller is interrupted.
@@ -47,11 +48,11 @@ public final class Worker implements TaskQueue {
   /// @throws NodeStoppingException if the worker is closed
   @Override
   public synchronized void run(Runnable task) {
-    if (executor.isShutdown()) {
+    if (thread.isStopped()) {
       throw new NodeStoppingException();
     }
     try {
-      CompletableFuture.runAsync(task, executor).join();
+      CompletableFuture.runAsync(task, thread).join();
     } catch (CompletionException failure) {
       if (failure.getCause() instanceof Error error) {
         throw error;
@@ -65,22 +66,9 @@ public final class Worker implements TaskQueue {
   public synchronized void close(Runnable last) {
     run(
         () -> {
-          executor.shutdown();
-          executor.getQueue().clear();
+          thread.stop();
           last.run();
         });
-    executor.close();
-  }
-
-  private Runnable guarded(Runnable task) {
-    return () -> {
-      try {
-        task.run();
-      } catch (NodeStoppingException _) {
-        // The component is about to be stopped.
-      } catch (RuntimeException | Error failure) {
-        onBug.accept(failure);
-      }
-    };
+    thread.join();
   }
 }

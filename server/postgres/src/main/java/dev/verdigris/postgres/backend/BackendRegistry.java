@@ -2,6 +2,7 @@ package dev.verdigris.postgres.backend;
 
 import dev.verdigris.access.Identities;
 import dev.verdigris.access.Login;
+import dev.verdigris.concurrent.TaskThread;
 import dev.verdigris.postgres.startup.StartupHandshake.Wire;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -27,7 +28,7 @@ public final class BackendRegistry implements AutoCloseable {
 
   private final Identities identities;
   private final Runnable unsubscribe;
-  private final Thread watchdog;
+  private final TaskThread watchdog = new TaskThread(Thread.ofVirtual().name("postgres-watch"));
   private final Map<Integer, BackendHandle> backends = new ConcurrentHashMap<>();
   private final AtomicInteger lastProcessId = new AtomicInteger();
 
@@ -36,18 +37,11 @@ public final class BackendRegistry implements AutoCloseable {
     this.unsubscribe =
         identities.onChange(
             () -> backends.values().forEach(backend -> backend.reauthorize(identities)));
-    this.watchdog = Thread.ofVirtual().name("postgres-watch").start(this::runWatchdog);
-  }
-
-  private void runWatchdog() {
-    try {
-      while (true) {
-        Thread.sleep(LIMIT_CHECK_INTERVAL);
-        backends.values().forEach(BackendHandle::enforceLimits);
-      }
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt(); // the registry was closed
-    }
+    var _ =
+        watchdog.repeat(
+            LIMIT_CHECK_INTERVAL,
+            LIMIT_CHECK_INTERVAL,
+            () -> backends.values().forEach(BackendHandle::enforceLimits));
   }
 
   /// @param socket the raw socket underneath `wire`
@@ -86,7 +80,7 @@ public final class BackendRegistry implements AutoCloseable {
   /// statement stops.
   @Override
   public void close() {
-    watchdog.interrupt();
+    watchdog.stop();
     unsubscribe.run();
     var shutdown = Interruption.Request.SHUTDOWN;
     long startNanos = System.nanoTime();
