@@ -291,7 +291,8 @@ final class FailureDetector {
   }
 
   /// Returns whether a timer fired so late that this node must have been paused, and records the
-  /// pause. An expected response may then be waiting in the local input queue.
+  /// pause. An expected response may then be waiting in the local input queue. A detector for the
+  /// whole process would miss a delay of the event loop alone.
   private boolean detectPause(Moment due, Moment now) {
     boolean late = now.since(due).compareTo(config.probing().pauseMax()) > 0;
     if (late) {

@@ -7,6 +7,9 @@ import org.jspecify.annotations.Nullable;
 /// Detects that this process may be a copy of a running one, as in a virtual machine that was
 /// resumed from a snapshot of its memory. Such a process sees its wall clock jump, either at once
 /// or when the clock is corrected. An ordinary pause looks the same. Thread-safe.
+///
+/// It reads the wall clock, because the monotonic clock of a copy may continue without a gap. Code that
+/// must ignore a corrected clock, such as a timeout, cannot use it.
 public final class PauseDetector {
   /// The longest interval at which [#tick] must be called.
   public static final Duration TICK_PERIOD = Duration.ofSeconds(1);

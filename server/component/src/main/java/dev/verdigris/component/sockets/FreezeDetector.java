@@ -5,6 +5,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Detects that the whole process has not run for a while, as on a host that swaps. Its sockets may
 /// then contain requests whose clients have timed out. Thread-safe.
+///
+/// Unlike the hybrid clock's `PauseDetector`, it uses monotonic time, because setting the clock delays
+/// no request. It also takes no lock, because listeners call it while they serve requests.
 public final class FreezeDetector {
   /// The interval at which one thread must call [#tick].
   public static final Duration PERIOD = Duration.ofSeconds(1);

@@ -36,7 +36,8 @@ final class HistoryWriter implements AutoCloseable {
   /// How often to call [#flush].
   static final Duration FLUSH_INTERVAL = Duration.ofSeconds(2);
 
-  /// A longer time between two calls means that the process did not run.
+  /// A longer time between two calls means that the process did not run. The history needs the
+  /// start and end of the gap, which the pause detectors do not record.
   private static final Duration PAUSE_MIN = FLUSH_INTERVAL.plusSeconds(5);
 
   /// How often an idle node records that it runs. A crash is dated up to this much too early.
