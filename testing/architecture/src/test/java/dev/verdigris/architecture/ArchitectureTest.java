@@ -61,6 +61,12 @@ class ArchitectureTest {
   }
 
   @Test
+  void baseContainsOnlySharedClasses() {
+    assertThat(repository.modules()).contains(BaseRules.MODULE);
+    assertNoViolations(BaseRules.check(classes));
+  }
+
+  @Test
   void releasedApiStillExists() {
     var released = Repository.read(repository.root().resolve(ReleasedApi.LIST)).lines().toList();
     assertThat(released).hasSizeGreaterThan(300);

@@ -95,7 +95,25 @@ final class ClassRules {
   private static final List<MemberRule> MEMBER_RULES =
       List.of(
           new MemberRule(
-              bytecode -> !bytecode.name().equals("dev/verdigris/memory/MemoryPlan"),
+              allExcept("io/AtomicFiles", "admin/AdminSocket"),
+              Pattern.compile("java/nio/file/StandardCopyOption\\.ATOMIC_MOVE .*"),
+              "Replace a file with AtomicFiles, which also makes the change durable."),
+          new MemberRule(
+              // The lock file and the write-ahead log are written in place.
+              allExcept(
+                  "io/AtomicFiles", "node/storage/DatabaseLock", "discovery/runtime/NodeStore"),
+              Pattern.compile(
+                  "java/nio/channels/FileChannel\\.force .*|java/io/FileDescriptor\\.sync .*"),
+              "Write or sync the file with AtomicFiles."),
+          new MemberRule(
+              allExcept("concurrent/TaskThread").and(ClassRules::canUseBase),
+              Pattern.compile(
+                  "java/util/(?:Timer|concurrent/ScheduledThreadPoolExecutor)\\.<init> .*"
+                      + "|java/util/concurrent/Executors\\.new\\w*Scheduled\\w+ .*"
+                      + "|java/util/concurrent/CompletableFuture\\.delayedExecutor .*"),
+              "Use the node's Scheduler, a TaskThread, or the event loop that owns the state."),
+          new MemberRule(
+              allExcept("memory/MemoryPlan"),
               Pattern.compile("java/lang/Runtime\\.maxMemory .*"),
               "Take a share of the memory from MemoryPlan, so that the total stays bounded."),
           new MemberRule(
@@ -165,6 +183,15 @@ final class ClassRules {
       }
     }
     return findings;
+  }
+
+  /// @param names internal class names without `dev/verdigris/`
+  private static Predicate<Bytecode> allExcept(String... names) {
+    return bytecode -> !List.of(names).contains(bytecode.name().replace("dev/verdigris/", ""));
+  }
+
+  private static boolean canUseBase(Bytecode bytecode) {
+    return !isInCore(bytecode) && !bytecode.module().equals("clients/java");
   }
 
   private static boolean isInCore(Bytecode bytecode) {

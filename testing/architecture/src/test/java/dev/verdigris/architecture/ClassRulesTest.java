@@ -136,6 +136,23 @@ class ClassRulesTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "java/nio/file/StandardCopyOption, ATOMIC_MOVE, AtomicFiles",
+    "java/nio/channels/FileChannel, force, AtomicFiles",
+    "java/io/FileDescriptor, sync, AtomicFiles",
+    "java/util/Timer, <init>, TaskThread",
+    "java/util/concurrent/ScheduledThreadPoolExecutor, <init>, TaskThread",
+    "java/util/concurrent/Executors, newSingleThreadScheduledExecutor, TaskThread",
+    "java/util/concurrent/CompletableFuture, delayedExecutor, TaskThread"
+  })
+  void reportsCopyOfSharedCodeWithItsReplacement(String owner, String name, String replacement) {
+    assertThat(ClassRules.check(caller("cli", "cli", owner, name, "()V")))
+        .singleElement()
+        .asString()
+        .contains(replacement);
+  }
+
   static Bytecode caller(
       String module, String packageName, String owner, String name, String descriptor) {
     var type = MethodTypeDesc.ofDescriptor(descriptor);
