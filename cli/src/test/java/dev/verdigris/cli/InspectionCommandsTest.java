@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.verdigris.admin.JsonFields;
 import dev.verdigris.client.Statement;
-import dev.verdigris.jsontree.JsonTree;
+import dev.verdigris.json.JsonTrees;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -43,7 +43,7 @@ class InspectionCommandsTest {
   }
 
   private static List<? extends Map<?, ?>> objects(String json) {
-    return JsonFields.objects(JsonTree.parse(json.getBytes(UTF_8)));
+    return JsonFields.objects(JsonTrees.parseFirst(json.getBytes(UTF_8)));
   }
 
   @Test

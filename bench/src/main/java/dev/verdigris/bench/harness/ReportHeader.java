@@ -1,6 +1,6 @@
 package dev.verdigris.bench.harness;
 
-import dev.verdigris.jsontree.JsonTree;
+import dev.verdigris.json.JsonTrees;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
@@ -32,6 +32,6 @@ public record ReportHeader(String bench, Machine machine, Instant start, Duratio
             "machine",
             machine.toJson());
     json.putAll(Json.object(namesAndValues));
-    return JsonTree.toText(json) + "\n";
+    return JsonTrees.toText(json) + "\n";
   }
 }

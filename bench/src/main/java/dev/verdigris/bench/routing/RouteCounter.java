@@ -3,7 +3,7 @@ package dev.verdigris.bench.routing;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import dev.verdigris.bench.harness.Agent;
-import dev.verdigris.jsontree.JsonTree;
+import dev.verdigris.json.JsonTrees;
 import java.io.BufferedInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -38,7 +38,7 @@ final class RouteCounter implements AutoCloseable {
   RouteCounter(ProxyNode node, String query) throws IOException {
     socket = new Socket(Agent.LOOPBACK, node.agent().own());
     in = new BufferedInputStream(socket.getInputStream());
-    String body = JsonTree.toText(query);
+    String body = JsonTrees.toText(query);
     String request =
         "POST /v1/subscriptions HTTP/1.1\r\nHost: 127.0.0.1\r\nContent-Type: application/json\r\n"
             + (node.token() == null ? "" : "Authorization: Bearer " + node.token() + "\r\n")

@@ -6,7 +6,7 @@ import dev.verdigris.cli.output.PrettyJson;
 import dev.verdigris.cli.support.CommandGroup;
 import dev.verdigris.cli.support.ListColumn;
 import dev.verdigris.cli.support.ListFormat;
-import dev.verdigris.jsontree.JsonTree;
+import dev.verdigris.json.JsonTrees;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -46,7 +46,7 @@ public final class BridgeCommand extends CommandGroup {
     if (format.isTable()) {
       printList(ListColumn.fields("change", "row"), changes, "the bridge holds no change back");
     } else {
-      changes.forEach(each -> printLine(JsonTree.toText(each)));
+      changes.forEach(each -> printLine(JsonTrees.toText(each)));
     }
   }
 

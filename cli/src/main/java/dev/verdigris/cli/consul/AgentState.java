@@ -12,7 +12,7 @@ import dev.verdigris.discovery.definition.InvalidDefinitionException;
 import dev.verdigris.discovery.definition.Probe;
 import dev.verdigris.discovery.model.Check;
 import dev.verdigris.discovery.model.Service;
-import dev.verdigris.jsontree.JsonTree;
+import dev.verdigris.json.JsonTrees;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -131,7 +131,7 @@ record AgentState(
     try (Stream<Path> files = Files.list(dataDirectory.resolve("checks"))) {
       for (Path file : files.filter(Files::isRegularFile).toList()) {
         try {
-          Object json = JsonTree.parse(Files.readAllBytes(file));
+          Object json = JsonTrees.parseFirst(Files.readAllBytes(file));
           if (at(json, "ChkType") instanceof Map<?, ?> definition) {
             definitions.put(text(at(json, "Check"), "CheckID"), definition);
           }

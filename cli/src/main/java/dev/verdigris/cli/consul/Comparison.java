@@ -12,7 +12,7 @@ import dev.verdigris.consul.PublishedNodes;
 import dev.verdigris.consul.ServicePorts;
 import dev.verdigris.discovery.definition.QueryDefinition;
 import dev.verdigris.discovery.model.Status;
-import dev.verdigris.jsontree.JsonTree;
+import dev.verdigris.json.JsonTrees;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -168,7 +168,7 @@ final class Comparison {
         .forEach(
             (id, reason) -> answers.put("query " + id, "one that is not supported: " + reason));
     for (Map.Entry<String, QueryDefinition> each : queries.definitions().entrySet()) {
-      answers.put("query " + each.getKey(), JsonTree.toText(each.getValue().toJson()));
+      answers.put("query " + each.getKey(), JsonTrees.toText(each.getValue().toJson()));
       if (each.getValue().template() == null) {
         Object result = api.get("query/" + ConsulClient.encode(each.getKey()) + "/execute");
         answers.put(

@@ -15,7 +15,7 @@ import dev.verdigris.discovery.definition.Json;
 import dev.verdigris.discovery.model.Check;
 import dev.verdigris.discovery.model.Node;
 import dev.verdigris.discovery.model.Service;
-import dev.verdigris.jsontree.JsonTree;
+import dev.verdigris.json.JsonTrees;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.util.ArrayList;
@@ -40,7 +40,7 @@ record ExternalNodes(Map<String, Entry> nodes, Map<String, String> unsupported) 
       SortedMap<String, Object> services,
       SortedMap<String, Object> checks) {
     String hash() {
-      return Dataset.hash(JsonTree.toText(List.of(node, services, checks)));
+      return Dataset.hash(JsonTrees.toText(List.of(node, services, checks)));
     }
   }
 
@@ -110,7 +110,7 @@ record ExternalNodes(Map<String, Entry> nodes, Map<String, String> unsupported) 
                   "Shell",
                   "AliasNode",
                   "AliasService"));
-      String normalized = ExternalDefinition.normalize(JsonTree.toText(definition));
+      String normalized = ExternalDefinition.normalize(JsonTrees.toText(definition));
       check.put("Definition", normalized.isEmpty() ? Map.of() : Json.parse(normalized));
       entry.checks.put(text(json, "CheckID"), check);
     }

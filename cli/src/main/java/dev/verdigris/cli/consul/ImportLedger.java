@@ -5,7 +5,7 @@ import static dev.verdigris.admin.JsonFields.text;
 
 import dev.verdigris.cli.support.CommandFailedException;
 import dev.verdigris.client.Statement;
-import dev.verdigris.jsontree.JsonTree;
+import dev.verdigris.json.JsonTrees;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -130,7 +130,7 @@ final class ImportLedger {
   }
 
   private List<Statement> takePending() {
-    String rows = JsonTree.toText(pending);
+    String rows = JsonTrees.toText(pending);
     pending.clear();
     return List.of(
         Statement.of(

@@ -8,7 +8,7 @@ import dev.verdigris.client.Statement;
 import dev.verdigris.consul.ConsulClient;
 import dev.verdigris.consul.ConsulException;
 import dev.verdigris.discovery.consulapi.kv.KvStore;
-import dev.verdigris.jsontree.JsonTree;
+import dev.verdigris.json.JsonTrees;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.util.ArrayList;
@@ -165,7 +165,7 @@ record Keys(
       outcomes.commit(
           Statement.of(
               "DELETE FROM discovery_kv WHERE key IN (SELECT value FROM json_each(?))",
-              JsonTree.toText(due.keySet())),
+              JsonTrees.toText(due.keySet())),
           due,
           List.of());
     }
@@ -188,7 +188,7 @@ record Keys(
             SELECT j.value ->> 0, unhex(j.value ->> 1), j.value ->> 2 FROM json_each(?) j WHERE true
             ON CONFLICT DO UPDATE SET value = excluded.value, flags = excluded.flags
             """,
-            JsonTree.toText(rows)),
+            JsonTrees.toText(rows)),
         due,
         due.keySet().stream().filter(key -> !"".equals(plan.writes().get(key))).toList());
   }

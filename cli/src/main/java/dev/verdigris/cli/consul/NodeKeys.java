@@ -1,7 +1,7 @@
 package dev.verdigris.cli.consul;
 
 import dev.verdigris.client.Statement;
-import dev.verdigris.jsontree.JsonTree;
+import dev.verdigris.json.JsonTrees;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -31,7 +31,7 @@ record NodeKeys(Map<String, String> hashes, Map<String, ImportPlan.Recorded> rec
   static NodeKeys read(LocalNode node, Collection<String> keys) {
     return query(
         node,
-        Statement.of(SOME, Keys.KIND, ImportLedger.RECEIPT, JsonTree.toText(List.copyOf(keys))));
+        Statement.of(SOME, Keys.KIND, ImportLedger.RECEIPT, JsonTrees.toText(List.copyOf(keys))));
   }
 
   private static NodeKeys query(LocalNode node, Statement query) {

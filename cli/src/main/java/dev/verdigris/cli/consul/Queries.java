@@ -7,7 +7,7 @@ import dev.verdigris.consul.ConsulClient;
 import dev.verdigris.consul.ConsulException;
 import dev.verdigris.discovery.definition.InvalidDefinitionException;
 import dev.verdigris.discovery.definition.QueryDefinition;
-import dev.verdigris.jsontree.JsonTree;
+import dev.verdigris.json.JsonTrees;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.util.ArrayList;
@@ -56,7 +56,7 @@ record Queries(
   }
 
   private static String hash(QueryDefinition query) {
-    return Dataset.hash(JsonTree.toText(query.toJson()));
+    return Dataset.hash(JsonTrees.toText(query.toJson()));
   }
 
   @Override

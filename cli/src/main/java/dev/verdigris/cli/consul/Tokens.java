@@ -13,7 +13,7 @@ import dev.verdigris.cli.security.PolicyFiles;
 import dev.verdigris.cli.support.CommandFailedException;
 import dev.verdigris.consul.ConsulClient;
 import dev.verdigris.discovery.definition.InvalidDefinitionException;
-import dev.verdigris.jsontree.JsonTree;
+import dev.verdigris.json.JsonTrees;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.OffsetDateTime;
@@ -105,7 +105,7 @@ record Tokens(Map<String, UserRequest.Replacement> users, Map<String, String> un
   private static String hash(
       List<String> rules, List<String> tokenIds, String expiry, boolean hasMore) {
     return Dataset.hash(
-        JsonTree.toText(List.of(rules, expiry.isEmpty() ? tokenIds : expiry, hasMore)));
+        JsonTrees.toText(List.of(rules, expiry.isEmpty() ? tokenIds : expiry, hasMore)));
   }
 
   private static List<String> idsOf(UserRequest.Replacement user) {
@@ -159,7 +159,7 @@ record Tokens(Map<String, UserRequest.Replacement> users, Map<String, String> un
     int chars = 0;
     for (UserRequest.Replacement each : changes) {
       batch.add(each);
-      chars += JsonTree.toText(each.toJson()).length();
+      chars += JsonTrees.toText(each.toJson()).length();
       if (chars >= BATCH_CHARS || each.equals(changes.getLast())) {
         node.ask(new UserRequest.Replace(batch));
         batch.forEach(

@@ -1,6 +1,6 @@
 package dev.verdigris.cli.output;
 
-import dev.verdigris.jsontree.JsonTree;
+import dev.verdigris.json.JsonTrees;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.PrettyPrinter;
@@ -17,7 +17,7 @@ public final class PrettyJson {
   ///
   /// @param value a map, list, string, number, boolean or null
   public static String of(@Nullable Object value) {
-    return JsonTree.toText(value, new Indented());
+    return JsonTrees.toText(value, new Indented());
   }
 
   private static final class Indented extends ObjectWriteContext.Base {

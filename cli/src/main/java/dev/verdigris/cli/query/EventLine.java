@@ -1,7 +1,7 @@
 package dev.verdigris.cli.query;
 
 import dev.verdigris.client.LiveEvent;
-import dev.verdigris.jsontree.JsonTree;
+import dev.verdigris.json.JsonTrees;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -13,7 +13,7 @@ final class EventLine {
   private EventLine() {}
 
   static String of(LiveEvent event) {
-    return JsonTree.toText(
+    return JsonTrees.toText(
         switch (event) {
           case LiveEvent.Start(var columns) -> Map.of("columns", columns);
           case LiveEvent.Row(long rowId, var values) ->

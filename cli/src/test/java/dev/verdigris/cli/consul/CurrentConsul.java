@@ -3,7 +3,7 @@ package dev.verdigris.cli.consul;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.verdigris.admin.JsonFields;
-import dev.verdigris.jsontree.JsonTree;
+import dev.verdigris.json.JsonTrees;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -81,7 +81,7 @@ final class CurrentConsul implements AutoCloseable {
   private void write(HttpExchange exchange, String path) throws IOException {
     byte[] body = exchange.getRequestBody().readAllBytes();
     if (path.endsWith("/register")) {
-      Object json = JsonTree.parse(body);
+      Object json = JsonTrees.parseFirst(body);
       Object service = path.startsWith("catalog/") ? JsonFields.at(json, "Service") : json;
       if (JsonFields.number(service, "Port") != 0 && JsonFields.at(service, "Ports") != null) {
         send(exchange, 500, "Cannot set both Port and Ports");

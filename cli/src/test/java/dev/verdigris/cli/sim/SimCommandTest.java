@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.cli.Cli;
-import dev.verdigris.jsontree.JsonTree;
+import dev.verdigris.json.JsonTrees;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -24,7 +24,8 @@ class SimCommandTest {
 
   /// Returns the JSON report without its only field that depends on the machine.
   private static Map<Object, Object> report(String options) {
-    Map<Object, Object> report = object(JsonTree.parse(run(options + " --json").getBytes(UTF_8)));
+    Map<Object, Object> report =
+        object(JsonTrees.parseFirst(run(options + " --json").getBytes(UTF_8)));
     assertThat(report.remove("processor_ms")).isNotNull();
     return report;
   }

@@ -1,7 +1,6 @@
 package dev.verdigris.jsontree;
 
 import java.io.ByteArrayOutputStream;
-import java.io.StringWriter;
 import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -9,16 +8,16 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
-import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 import tools.jackson.core.ObjectReadContext;
-import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.exc.StreamReadException;
 import tools.jackson.core.json.JsonFactory;
 
-/// Reads and writes a JSON value as a `Map` (in document order), `List`, `String`, `Long`, `BigInteger` (an
+/// Reads a JSON value as a `Map` (in document order), `List`, `String`, `Long`, `BigInteger` (an
 /// integer that exceeds 64 bits), `Double`, `Boolean` or null.
+///
+/// The client cannot use the server's reader: it runs on Java 17, and depends on no other module.
 public final class JsonTree {
   private static final JsonFactory FACTORY = new JsonFactory();
 
@@ -122,42 +121,5 @@ public final class JsonTree {
 
   private static boolean isBigInteger(JsonParser in) {
     return in.getNumberType() == JsonParser.NumberType.BIG_INTEGER;
-  }
-
-  /// Returns a value as JSON text without whitespace.
-  public static String toText(@Nullable Object value) {
-    return toText(value, ObjectWriteContext.empty());
-  }
-
-  /// Returns a value as JSON text. Any `Iterable` is an array, and a value of another type is
-  /// written as a string.
-  public static String toText(@Nullable Object value, ObjectWriteContext format) {
-    var text = new StringWriter();
-    try (JsonGenerator out = FACTORY.createGenerator(format, text)) {
-      write(out, value);
-    }
-    return text.toString();
-  }
-
-  private static void write(JsonGenerator out, @Nullable Object value) {
-    if (value == null) {
-      out.writeNull();
-    } else if (value instanceof Map<?, ?> map) {
-      out.writeStartObject();
-      map.forEach((name, each) -> write(out.writeName(String.valueOf(name)), each));
-      out.writeEndObject();
-    } else if (value instanceof Iterable<?> list) {
-      out.writeStartArray();
-      list.forEach(each -> write(out, each));
-      out.writeEndArray();
-    } else if (value instanceof Boolean flag) {
-      out.writeBoolean(flag);
-    } else if (value instanceof Double number) {
-      out.writeNumber(number);
-    } else if (value instanceof Number number) {
-      out.writeNumber(number.toString());
-    } else {
-      out.writeString(value.toString());
-    }
   }
 }

@@ -1,6 +1,5 @@
-/// Reads JSON into maps, lists and scalars. The client and the command line share
-/// [dev.verdigris.jsontree.JsonTree], which has no state. This package is not part of the client's
-/// supported API.
+/// Reads the client's responses into maps, lists and scalars. [dev.verdigris.jsontree.JsonTree] has no
+/// state. This package is not part of the client's supported API.
 @NullMarked
 package dev.verdigris.jsontree;
 

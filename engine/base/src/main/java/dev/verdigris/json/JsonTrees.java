@@ -104,8 +104,13 @@ public final class JsonTrees {
   /// Returns a value as JSON text without whitespace. Any `Iterable` is an array, and a value of
   /// another type is written as a string.
   public static String toText(@Nullable Object value) {
+    return toText(value, ObjectWriteContext.empty());
+  }
+
+  /// Like [#toText(Object)], with the whitespace that `format` specifies.
+  public static String toText(@Nullable Object value, ObjectWriteContext format) {
     var text = new StringWriter();
-    try (JsonGenerator out = FACTORY.createGenerator(ObjectWriteContext.empty(), text)) {
+    try (JsonGenerator out = FACTORY.createGenerator(format, text)) {
       write(out, value);
     }
     return text.toString();

@@ -9,7 +9,7 @@ import tools.jackson.core.JsonToken;
 import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.json.JsonFactory;
 
-/// Implements `parse_json`.
+/// Implements `parse_json`. It builds its own tree, to count each value against the script's memory limit.
 final class JsonValues {
   private static final JsonFactory JSON = new JsonFactory();
 

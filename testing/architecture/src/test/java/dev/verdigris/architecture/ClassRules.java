@@ -81,6 +81,10 @@ final class ClassRules {
               Pattern.compile("org/sqlite/.*"),
               "Native access belongs in dev.verdigris.sqlite; use its API."),
           new ClassRule(
+              ClassRules::canUseBase,
+              Pattern.compile("dev/verdigris/jsontree/.*"),
+              "This reader belongs to the Java client; use JsonTrees."),
+          new ClassRule(
               bytecode -> !NETTY_MODULES.contains(bytecode.module()),
               Pattern.compile("io/netty/.*"),
               "Only modules with network listeners use Netty; use their types instead."),

@@ -140,6 +140,7 @@ class ClassRulesTest {
   @CsvSource({
     "java/nio/file/StandardCopyOption, ATOMIC_MOVE, AtomicFiles",
     "java/nio/channels/FileChannel, force, AtomicFiles",
+    "dev/verdigris/jsontree/JsonTree, parse, JsonTrees",
     "java/io/FileDescriptor, sync, AtomicFiles",
     "java/util/Timer, <init>, TaskThread",
     "java/util/concurrent/ScheduledThreadPoolExecutor, <init>, TaskThread",
