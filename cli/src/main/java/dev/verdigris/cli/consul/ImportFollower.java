@@ -28,6 +28,7 @@ final class ImportFollower implements AutoCloseable {
   private final HostMove move;
   private final ClusterImport.Result imported;
   private final ImportLedger ledger;
+  private final KeyScanner scanner;
   private final List<Thread> threads = new ArrayList<>();
   private volatile KeyChanges keys = KeyChanges.NONE;
   private volatile List<Dataset> others;
@@ -38,6 +39,7 @@ final class ImportFollower implements AutoCloseable {
     this.move = move;
     this.imported = imported;
     this.ledger = imported.ledger();
+    this.scanner = new KeyScanner(imported.keys());
     this.others = imported.others();
   }
 
@@ -49,7 +51,7 @@ final class ImportFollower implements AutoCloseable {
   }
 
   void readKeys() throws IOException {
-    KeyChanges next = keys.update(imported.keys());
+    KeyChanges next = keys.update(imported.keys(), scanner);
     keys = next;
   }
 
@@ -112,7 +114,7 @@ final class ImportFollower implements AutoCloseable {
     ImportPlan plan =
         ImportPlan.of(changes.hashes(), ours.hashes(), ours.recorded(), ledger.source(), false);
     ImportRecorder outcomes = begin(Keys.KIND, plan, changes.hashes());
-    imported.keys().apply(move.node(), plan, outcomes, changes.values()::forEach);
+    imported.keys().apply(move.node(), plan, outcomes, changes.values().values()::forEach);
     ledger.recordFollowedIndex(changes.index());
     return outcomes.conflicts();
   }

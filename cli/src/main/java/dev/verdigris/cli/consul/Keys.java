@@ -49,7 +49,7 @@ record Keys(
 
   private static final int BATCH_KEYS = 1_000;
   private static final int BATCH_CHARS = 1 << 20;
-  static final String ALL = "kv/?recurse&consistent";
+  private static final String ALL = "kv/?recurse&consistent";
   private static final String SELECT = "SELECT key, lower(hex(value)), flags FROM discovery_kv";
 
   /// Matches an empty, `.` or `..` segment, which Consul removes from a key.

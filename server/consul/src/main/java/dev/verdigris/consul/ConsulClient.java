@@ -19,7 +19,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -167,7 +166,7 @@ public final class ConsulClient {
   }
 
   public @Nullable Object get(String path) throws IOException {
-    return exchange("GET", path, new byte[0], JsonTrees::read);
+    return exchange("GET", path, new byte[0]);
   }
 
   /// Does the same as [#get], but returns null for status 404.
@@ -183,24 +182,23 @@ public final class ConsulClient {
   }
 
   /// Reads a list of any length, one element at a time. Status 404 counts as an empty list.
-  public void forEach(String path, ElementSink sink) throws IOException {
-    var isReading = new AtomicBoolean();
-    try {
-      exchange(
-          "GET",
-          path,
-          new byte[0],
-          in -> {
-            isReading.set(true);
-            while (in.nextToken() != JsonToken.END_ARRAY) {
-              sink.accept(JsonTrees.read(in));
-            }
-            return null;
-          });
-    } catch (ConsulException rejected) {
-      if (rejected.status() != NOT_FOUND || isReading.get()) {
-        throw rejected;
+  ///
+  /// @return the `X-Consul-Index` of the list, or 0 if it has none
+  public long forEach(String path, ElementSink sink) throws IOException {
+    try (Transport.Reply reply = open("GET", path, new byte[0], true)) {
+      if (reply.status() != NOT_FOUND) {
+        parse(
+            "GET",
+            path,
+            reply,
+            in -> {
+              while (in.nextToken() != JsonToken.END_ARRAY) {
+                sink.accept(JsonTrees.read(in));
+              }
+              return null;
+            });
       }
+      return reply.index();
     }
   }
 
@@ -213,18 +211,23 @@ public final class ConsulClient {
           case byte[] bytes -> bytes;
           default -> JsonTrees.toText(body).getBytes(StandardCharsets.UTF_8);
         };
-    return exchange(method, path, content, JsonTrees::read);
+    return exchange(method, path, content);
   }
 
   public void put(String path, @Nullable Object body) throws IOException {
     send("PUT", path, body);
   }
 
-  private @Nullable Object exchange(String method, String path, byte[] body, BodyReader reader)
-      throws IOException {
+  private @Nullable Object exchange(String method, String path, byte[] body) throws IOException {
+    try (Transport.Reply reply = open(method, path, body, false)) {
+      return parse(method, path, reply, JsonTrees::read);
+    }
+  }
+
+  private @Nullable Object parse(
+      String method, String path, Transport.Reply reply, BodyReader reader) throws IOException {
     String request = method + " /v1/" + path;
-    try (Transport.Reply reply = open(method, path, body, false);
-        JsonParser in = JSON.createParser(ObjectReadContext.empty(), reply.body())) {
+    try (JsonParser in = JSON.createParser(ObjectReadContext.empty(), reply.body())) {
       return in.nextToken() == null && !method.equals("GET") ? null : reader.read(requireValue(in));
     } catch (JacksonException incomplete) { // its message may quote a value
       throw new IOException(
