@@ -13,6 +13,8 @@ import dev.verdigris.discovery.admin.DeletedKeysRequest;
 import dev.verdigris.discovery.admin.ExplainRoute;
 import dev.verdigris.discovery.admin.KeyRecovery;
 import dev.verdigris.discovery.admin.NodeDirectory;
+import dev.verdigris.discovery.admin.ProbeHandler;
+import dev.verdigris.discovery.admin.ProbeRequest;
 import dev.verdigris.discovery.admin.ServiceCommands;
 import dev.verdigris.discovery.admin.ServiceRequest;
 import dev.verdigris.discovery.admin.SqlInstancesRoute;
@@ -412,6 +414,8 @@ final class DiscoveryComponent implements Component<DiscoveryConfig> {
     return withFrontEnds(
         List.<AdminRoute<?>>of(
             new AdminRoute<DeletedKeysRequest>(DeletedKeysRequest::fromJson, keyRecovery),
+            new AdminRoute<ProbeRequest>(
+                ProbeRequest::fromJson, new ProbeHandler(registry.probes())),
             new AdminRoute<ServiceRequest>(
                 ServiceRequest::fromJson, new ServiceCommands(catalog, registry, audit))),
         Component::adminRoutes);

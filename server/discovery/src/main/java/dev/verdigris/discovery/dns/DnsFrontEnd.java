@@ -1,5 +1,6 @@
 package dev.verdigris.discovery.dns;
 
+import dev.verdigris.admin.AdminRoute;
 import dev.verdigris.component.Component;
 import dev.verdigris.component.Metric;
 import dev.verdigris.component.sockets.SocketBinder;
@@ -90,6 +91,16 @@ final class DnsFrontEnd implements Component<DnsConfig> {
     if (started != null) {
       started.close();
     }
+  }
+
+  @Override
+  public List<AdminRoute<?>> adminRoutes() {
+    return List.of(
+        new AdminRoute<LookupRequest>(
+            LookupRequest::fromJson,
+            (request, replies) ->
+                replies.json(
+                    CatalogLookup.respond(request, catalog, queries, latestConfig.get()))));
   }
 
   @Override

@@ -115,6 +115,14 @@ public final class DefinitionFiles implements AutoCloseable {
     return read.errors();
   }
 
+  /// Returns the valid definitions in some files and directories, and passes on the errors.
+  public static Definitions read(List<Path> paths, Consumer<String> errors) {
+    var read = new DefinitionSet(Definitions.NONE, Listing.of(paths, Set.of()), Map.of());
+    Definitions all = read.merge();
+    read.errors().forEach(errors);
+    return all;
+  }
+
   /// Returns the text of a definition file.
   public static String text(Path file) throws InvalidDefinitionException {
 

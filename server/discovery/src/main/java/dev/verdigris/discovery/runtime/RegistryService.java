@@ -6,6 +6,7 @@ import dev.verdigris.discovery.checks.NetworkProbes;
 import dev.verdigris.discovery.definition.CheckDefinition;
 import dev.verdigris.discovery.definition.Definitions;
 import dev.verdigris.discovery.definition.ServiceDefinition;
+import dev.verdigris.discovery.environment.Probes;
 import dev.verdigris.discovery.healthtracker.HealthTracker;
 import dev.verdigris.discovery.hosts.HostView;
 import dev.verdigris.discovery.loader.MembershipView;
@@ -122,6 +123,10 @@ public final class RegistryService implements Registry, AutoCloseable {
 
   public SqlServices sqlServices() {
     return registry.sqlServices();
+  }
+
+  public Probes probes() {
+    return probes;
   }
 
   public HostView hosts() {

@@ -1,0 +1,49 @@
+package dev.verdigris.discovery.admin;
+
+import static dev.verdigris.admin.JsonFields.at;
+import static dev.verdigris.admin.JsonFields.objects;
+import static dev.verdigris.admin.JsonFields.text;
+import static dev.verdigris.admin.JsonFields.texts;
+
+import dev.verdigris.admin.AdminRequest;
+import dev.verdigris.discovery.model.Status;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Asks a node to run checks once, without registering them. The reply is one [Result] for each ID.
+///
+/// @param ids the checks to run
+/// @param paths the files and directories that define them. Only those can define a script
+/// @param definitions further checks, each as the body of `agent/check/register`
+public record ProbeRequest(List<String> ids, List<String> paths, List<Map<?, ?>> definitions)
+    implements AdminRequest {
+
+  public record Result(String id, Status status, String output) {
+    public static Result fromJson(@Nullable Object json) {
+      return new Result(
+          text(json, "id"),
+          Objects.requireNonNullElse(Status.parse(text(json, "status")), Status.CRITICAL),
+          text(json, "output"));
+    }
+
+    Object toJson() {
+      return Map.of("id", id, "status", status.label(), "output", output);
+    }
+  }
+
+  @Override
+  public Object toJson() {
+    return Map.of(
+        "Service", Map.of("Probe", Map.of("ids", ids, "paths", paths, "definitions", definitions)));
+  }
+
+  /// Returns the request that `json` encodes, or null if it encodes another.
+  public static @Nullable ProbeRequest fromJson(Object json) {
+    return at(json, "Service", "Probe") instanceof Map<?, ?> fields
+        ? new ProbeRequest(
+            texts(fields, "ids"), texts(fields, "paths"), objects(fields.get("definitions")))
+        : null;
+  }
+}
