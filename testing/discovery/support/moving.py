@@ -117,6 +117,11 @@ class Host:
         link = {"ID": self.write("acl/policy", policy)["ID"]}
         return self.write("acl/token", {"Policies": [link], **fields})
 
+    def start_sync(self) -> None:
+        """The agent syncs fully only every minute or two, or when its default token changes."""
+        for token in MANAGEMENT_TOKEN, DEFAULT_TOKEN:
+            self.call("agent/token/default", "PUT", {"Token": token}).ok()
+
     def verdigris(self, *arguments: str | Path, status: int = 0, **variables: str) -> str:
         """Runs a command that must exit with `status`, and must not print a secret."""
         result = run(self.node.command(*arguments), {**self.variables, **variables})
@@ -198,13 +203,9 @@ def datacenter(
 
 
 def _create_default_token(server: Host) -> None:
-    """The agent may already have failed to register its services with this token.
-
-    It would retry only after a minute or two, but a change of its default token starts a sync.
-    """
+    """The agent may already have failed to register its services with this token."""
     server.add_token(DEFAULT_RULES, SecretID=DEFAULT_TOKEN)
-    for token in MANAGEMENT_TOKEN, DEFAULT_TOKEN:
-        server.call("agent/token/default", "PUT", {"Token": token}).ok()
+    server.start_sync()
 
     def is_synced() -> bool:
         node = server.call(f"catalog/node/{server.name}").json()

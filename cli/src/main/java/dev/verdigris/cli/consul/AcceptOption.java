@@ -3,8 +3,8 @@ package dev.verdigris.cli.consul;
 import dev.verdigris.cli.support.CommandFailedException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
 import picocli.CommandLine.Option;
 
 /// The option with which the operator accepts losses.
@@ -16,18 +16,17 @@ final class AcceptOption {
       description = "Accept the losses with this name, which is printed in brackets. Repeatable.")
   private List<String> names = new ArrayList<>();
 
-  Set<Loss.Kind> kinds() {
-    var byLabel = new TreeMap<String, Loss.Kind>();
+  Predicate<Loss> accepted() {
+    var labels = new TreeSet<String>();
     for (Loss.Kind each : Loss.Kind.values()) {
-      byLabel.put(each.label(), each);
+      labels.add(each == Loss.Kind.SETTING ? Loss.SETTING_PREFIX + "NAME" : each.label());
     }
     for (String name : names) {
-      if (!byLabel.containsKey(name)) {
+      if (!labels.contains(name) && !name.startsWith(Loss.SETTING_PREFIX)) {
         throw new CommandFailedException(
-            "--accept: no loss is named " + name + "; use " + String.join(", ", byLabel.keySet()));
+            "--accept: no loss is named " + name + "; use " + String.join(", ", labels));
       }
     }
-    byLabel.keySet().retainAll(names);
-    return Set.copyOf(byLabel.values());
+    return loss -> names.contains(loss.name());
   }
 }

@@ -1,6 +1,6 @@
 package dev.verdigris.cli.consul;
 
-import static dev.verdigris.admin.JsonFields.entries;
+import static dev.verdigris.admin.JsonFields.at;
 
 import dev.verdigris.cli.support.CommandFailedException;
 import dev.verdigris.discovery.definition.CheckDefinition;
@@ -14,8 +14,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -28,14 +28,14 @@ import org.jspecify.annotations.Nullable;
 /// @param checks the checks that they define, by ID
 /// @param errors why a node would reject some of them
 /// @param ignoredFields the fields of definitions that have no effect in a node
-/// @param settings the scalar values by their dotted keys, of which the last file's applies
+/// @param settings everything but the definitions
 record AgentFiles(
     List<Path> paths,
     Set<String> instances,
     Map<String, CheckDefinition> checks,
     List<String> errors,
     Set<String> ignoredFields,
-    Map<String, String> settings) {
+    SettingValues settings) {
   static AgentFiles read(List<Path> paths) throws IOException {
     var files =
         new AgentFiles(
@@ -44,7 +44,7 @@ record AgentFiles(
             new TreeMap<>(),
             new ArrayList<>(),
             new TreeSet<>(),
-            new TreeMap<>());
+            new SettingValues());
     for (Path path : paths) {
       for (Path file : list(path)) {
         files.add(file);
@@ -77,7 +77,7 @@ record AgentFiles(
           "cannot read Consul's configuration in " + file + ": " + unreadable.getMessage());
     }
 
-    addSettings("", document);
+    FileSyntax.agentSettings(document).forEach(key -> settings.add(key, at(document, key)));
     ignoredFields.addAll(FileSyntax.ignoredFields(document));
     try {
       Definitions defined = Definitions.file(document, true);
@@ -91,23 +91,20 @@ record AgentFiles(
     }
   }
 
-  private void addSettings(String key, @Nullable Object value) {
-    switch (value) {
-      case null -> {}
-      case Map<?, ?> object ->
-          object.forEach(
-              (name, member) -> addSettings((key.isEmpty() ? "" : key + ".") + name, member));
-      case List<?> blocks -> blocks.forEach(each -> addSettings(key, each));
-      default -> settings.put(key.toLowerCase(Locale.ROOT), value.toString());
-    }
-  }
-
   /// Returns the value of the first of these keys that is set, or an empty string.
   String setting(String... keys) {
     return Stream.of(keys)
-        .flatMap(key -> Stream.ofNullable(settings.get(key)))
+        .map(settings::last)
+        .filter(value -> !value.isEmpty())
         .findFirst()
         .orElse("");
+  }
+
+  /// Returns a setting that `consul reload` applies: from the files if they have one of its keys, and
+  /// otherwise from a field of what the agent reports.
+  String settingOr(@Nullable Object reported, String field, String... keys) {
+    String value = setting(keys);
+    return value.isEmpty() ? Objects.toString(at(reported, field), "") : value;
   }
 
   /// Keeps the settings, which include tokens, out of messages.

@@ -41,6 +41,8 @@ record AgentHttps(KeyFiles files, @Nullable Path clientCa) {
     // Current releases have these fields once for each protocol.
     Object tls = Objects.requireNonNullElse(at(agent.settings(), "TLS", "HTTPS"), agent.settings());
     if (text(tls, "TLSMinVersion").endsWith("3")
+        || config.setting(keys("tls_min_version")).endsWith("3")
+        || !config.setting(keys("tls_cipher_suites")).isEmpty()
         || !texts(tls, "CipherSuites").isEmpty()
         || !texts(tls, "TLSCipherSuites").isEmpty()) {
       losses.accept(
@@ -61,21 +63,29 @@ record AgentHttps(KeyFiles files, @Nullable Path clientCa) {
       throw new IllegalArgumentException(
           "the agent does not report whether it has verify_incoming");
     }
-    // The API hides the name of the key's file.
+    // The API hides the name of the key's file, and may not show what a reload has changed.
     var files =
         new KeyFiles(
-            path("cert_file", text(tls, "CertFile")),
-            path(
-                "key_file",
-                config.setting("tls.https.key_file", "tls.defaults.key_file", "key_file")));
-    Path clientCa =
-        verifiesClients || flag(tls, "VerifyIncomingHTTPS")
-            ? path("ca_file", text(tls, text(tls, "CAFile").isEmpty() ? "CAPath" : "CAFile"))
-            : null;
+            path("cert_file", config.settingOr(tls, "CertFile", keys("cert_file"))),
+            path("key_file", config.setting(keys("key_file"))));
+    boolean requiresCertificate =
+        verifiesClients
+            || flag(tls, "VerifyIncomingHTTPS")
+            || config.setting(keys("verify_incoming")).equals("true")
+            || config.setting("verify_incoming_https").equals("true");
+    String caFile = config.settingOr(tls, "CAFile", keys("ca_file"));
+    String authorities =
+        caFile.isEmpty() ? config.settingOr(tls, "CAPath", keys("ca_path")) : caFile;
+    Path clientCa = requiresCertificate ? path("ca_file", authorities) : null;
     var _ =
         SslContexts.create(
             Credentials.load(files), clientCa == null ? null : SslContexts.trustOnly(clientCa));
     return new AgentHttps(files, clientCa);
+  }
+
+  /// Returns the keys of a TLS setting, in the order of their precedence.
+  private static String[] keys(String name) {
+    return new String[] {"tls.https." + name, "tls.defaults." + name, name};
   }
 
   private static Path path(String setting, String value) {

@@ -75,14 +75,16 @@ record AgentState(
     }
     files.instances().stream()
         .filter(id -> !state.instances.contains(id))
-        .forEach(
-            id ->
-                state.losses.add(
-                    "service "
-                        + id
-                        + " is in a file, but not in the agent; run `consul reload`, or remove"
-                        + " it"));
+        .forEach(id -> state.addUnloaded("service " + id));
+    files.checks().values().stream()
+        .filter(each -> each.serviceId().isEmpty() || state.instances.contains(each.serviceId()))
+        .filter(each -> !state.states.containsKey(each.id()))
+        .forEach(each -> state.addUnloaded("check " + each.id()));
     return state;
+  }
+
+  private void addUnloaded(String subject) {
+    losses.add(subject + " is in a file, but not in the agent; run `consul reload`, or remove it");
   }
 
   private void addCheck(Check check, @Nullable CheckDefinition inFile, @Nullable Object persisted) {
@@ -173,7 +175,8 @@ record AgentState(
     return state;
   }
 
-  private static Map<String, Check> states(@Nullable Object checks) {
+  /// Converts the response of `agent/checks`.
+  static Map<String, Check> states(@Nullable Object checks) {
     var states = new TreeMap<String, Check>();
     entries(checks).forEach((id, json) -> states.put(id, ApiEntries.check(json)));
     return states;

@@ -1,21 +1,17 @@
 package dev.verdigris.cli.consul;
 
-import static dev.verdigris.admin.JsonFields.flag;
 import static dev.verdigris.admin.JsonFields.number;
-import static dev.verdigris.admin.JsonFields.text;
 
 import dev.verdigris.cli.output.Toml;
 import dev.verdigris.cli.support.CommandFailedException;
 import dev.verdigris.config.ConsulConfig;
 import dev.verdigris.consul.component.ConsulSetup;
-import dev.verdigris.discovery.definition.GoDuration;
 import dev.verdigris.discovery.definition.Names;
 import dev.verdigris.net.tls.KeyFiles;
 import dev.verdigris.net.tls.TlsException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -33,11 +29,14 @@ public final class BesideConsul {
   private final ConsulConfig client;
   private final ConsulAgent agent;
   private final String defaultToken;
+  private final CarriedSettings carried;
 
-  private BesideConsul(ConsulConfig client, ConsulAgent agent, String defaultToken) {
+  private BesideConsul(
+      ConsulConfig client, ConsulAgent agent, String defaultToken, CarriedSettings carried) {
     this.client = client;
     this.agent = agent;
     this.defaultToken = defaultToken;
+    this.carried = carried;
   }
 
   /// Returns whether a node has these settings already.
@@ -57,7 +56,9 @@ public final class BesideConsul {
               + " is not a host name; rename the agent first");
     }
 
-    return new BesideConsul(client, agent, agent.defaultToken());
+    // The take-over also reads the agent's files, and corrects these settings.
+    AgentDns dns = AgentDns.read(agent, AgentFiles.read(List.of()));
+    return new BesideConsul(client, agent, agent.defaultToken(), CarriedSettings.of(agent, dns));
   }
 
   public String name() {
@@ -82,12 +83,11 @@ public final class BesideConsul {
     lines.add("# Written by --from-consul, from the settings of this host's Consul agent.");
     addMirror(lines, new CopiedSecrets(secrets));
     addDiscovery(lines, new CopiedSecrets(secrets));
-    addDns(lines);
     if (agent.isServer()) {
       lines.addAll(
           List.of(
               "",
-              "# Keeps consul.service." + domain() + " in the answers.",
+              "# Keeps consul.service." + carried.domain() + " in the answers.",
               "[[discovery.services]]",
               "name = " + Toml.quote(AgentState.SERVERS),
               "port = " + number(agent.settings(), "ServerPort")));
@@ -138,13 +138,9 @@ public final class BesideConsul {
       throws IOException, TlsException {
     lines.addAll(List.of("", "[discovery]"));
     lines.add("datacenter = " + Toml.quote(datacenter()));
-    lines.add("advertise_addr = " + Toml.quote(address()));
-    String wan = text(agent.settings(), "AdvertiseAddrWAN");
-    if (!wan.isEmpty() && !wan.equals(address())) {
-      lines.add("advertise_addr_wan = " + Toml.quote(wan));
-    }
-    lines.add("translate_wan_addrs = " + flag(agent.settings(), "TranslateWANAddrs"));
-    lines.add("node_meta = " + ConfigFragment.list(ApiEntries.nodeMeta(agent.self()).entrySet()));
+    lines.addAll(carried.lines().values());
+    boolean showsAllNames = !agent.hasAcls() && !agent.listeners("DNSAddrs").isEmpty();
+    lines.add("dns_addr = " + (showsAllNames ? Toml.quote(loopback() + ":" + DNS_PORT) : "[]"));
     if (agent.guardsApi()) {
       lines.add("consul_api_addr = []");
     }
@@ -160,24 +156,6 @@ public final class BesideConsul {
           "consul_api_default_token-file",
           secrets.store("consul-default-token", defaultToken));
     }
-  }
-
-  private void addDns(List<String> lines) {
-    Map<String, @Nullable Object> settings = agent.settings();
-    Duration ttl = GoDuration.parse(text(settings.get("DNSServiceTTL"), "*"));
-    boolean showsAllNames = !agent.hasAcls() && !agent.listeners("DNSAddrs").isEmpty();
-    lines.add("dns_addr = " + (showsAllNames ? Toml.quote(loopback() + ":" + DNS_PORT) : "[]"));
-    lines.add("dns_domain = " + Toml.quote(domain()));
-    lines.add("dns_only_passing = " + flag(settings, "DNSOnlyPassing"));
-    lines.add(
-        "dns_ttl_secs = "
-            + (ttl == null ? 0 : Math.min(ttl.toSeconds(), Duration.ofDays(1).toSeconds())));
-    lines.add("dns_recursors = " + ConfigFragment.list(agent.recursors()));
-  }
-
-  private String domain() {
-    String domain = text(agent.settings(), "DNSDomain").replaceFirst("\\.$", "");
-    return domain.isEmpty() ? "consul" : domain;
   }
 
   /// Returns the agent's loopback address, which differs between agents that share a machine.

@@ -14,23 +14,18 @@ import dev.verdigris.discovery.definition.QueryDefinition;
 import dev.verdigris.discovery.model.Status;
 import dev.verdigris.json.JsonTrees;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Asks Consul and the node the same questions, and lists the answers that differ.
 final class Comparison {
-  /// A difference counts only if it is still there after this time, because changes take a moment.
-  private static final Duration SETTLE_TIME = Duration.ofSeconds(2);
-
-  /// The answers of both sides, by question.
-  private interface Round {
-    List<Map<String, String>> ask() throws IOException;
+  /// Returns the answers of one side, by question.
+  private interface Questions {
+    Map<String, String> ask(ConsulClient api) throws IOException;
   }
 
   private final ConsulClient consul;
@@ -43,24 +38,43 @@ final class Comparison {
 
   /// Returns the differences in nodes and instances.
   List<String> ofCatalog() throws IOException, InterruptedException {
-    return lasting(() -> List.of(catalog(consul), catalog(node.api())));
+    return lasting(this::catalog);
+  }
+
+  /// Returns the differences in some services of another datacenter.
+  List<String> ofServices(String datacenter, Set<String> services)
+      throws IOException, InterruptedException {
+    return lasting(api -> instances(api, datacenter, services)).stream()
+        .map(each -> "in " + datacenter + ", " + each)
+        .toList();
   }
 
   List<String> ofQueries() throws IOException, InterruptedException {
-    return lasting(() -> List.of(queries(consul), queries(node.api())));
+    return lasting(Comparison::queries);
   }
 
-  /// Reports hashes, because values may be secrets.
+  /// Reports hashes, because values may be secrets. A key counts even if it keeps changing, because
+  /// only an import copies it.
   List<String> ofKeys(Progress progress) throws IOException, InterruptedException {
-    return lasting(
-        () -> {
-          Keys keys = Keys.read(consul, ImportLedger.excludedPrefixes(node), progress);
-          Map<String, String> ours = keys.readNode(node);
-          ours.keySet().removeIf(keys::isExcluded);
-          Map<String, String> theirs = keys.inConsul();
-          keys.unsupported().keySet().forEach(key -> theirs.put(key, "unsupported"));
-          return List.of(differing(theirs, ours), differing(ours, theirs));
-        });
+    Set<String> first =
+        keys(progress).stream().map(Difference::question).collect(Collectors.toSet());
+    if (first.isEmpty()) {
+      return List.of();
+    }
+    Thread.sleep(Difference.SETTLE_TIME);
+    return keys(progress).stream()
+        .filter(each -> first.contains(each.question()))
+        .map(Difference::toString)
+        .toList();
+  }
+
+  private List<Difference> keys(Progress progress) throws IOException {
+    Keys keys = Keys.read(consul, ImportLedger.excludedPrefixes(node), progress);
+    Map<String, String> ours = keys.readNode(node);
+    ours.keySet().removeIf(keys::isExcluded);
+    Map<String, String> theirs = keys.inConsul();
+    keys.unsupported().keySet().forEach(key -> theirs.put(key, "unsupported"));
+    return Difference.between(differing(theirs, ours), differing(ours, theirs));
   }
 
   private static Map<String, String> differing(
@@ -75,32 +89,13 @@ final class Comparison {
     return answers;
   }
 
-  private static List<String> lasting(Round round) throws IOException, InterruptedException {
-    SortedMap<String, String> first = differences(round.ask());
-    if (first.isEmpty()) {
-      return List.of();
-    }
-    Thread.sleep(SETTLE_TIME);
-    SortedMap<String, String> second = differences(round.ask());
-    second.keySet().retainAll(first.keySet());
-    return List.copyOf(second.values());
+  private List<String> lasting(Questions questions) throws IOException, InterruptedException {
+    return Difference.lasting(
+        _ -> Difference.between(questions.ask(consul), questions.ask(node.api())),
+        Difference.SETTLE_TIME);
   }
 
-  private static SortedMap<String, String> differences(List<Map<String, String>> answers) {
-    var lines = new TreeMap<String, String>();
-    for (String question : answers.stream().flatMap(each -> each.keySet().stream()).toList()) {
-      String theirs = answers.getFirst().getOrDefault(question, "nothing");
-      String ours = answers.getLast().getOrDefault(question, "nothing");
-      if (!theirs.equals(ours)) {
-        lines.put(question, question + ": Consul has " + theirs + "; Verdigris has " + ours);
-      }
-    }
-    return lines;
-  }
-
-  /// Specifies the datacenter, so that a service does not fail over.
   private Map<String, String> catalog(ConsulClient api) throws IOException {
-    String datacenter = node.discovery().host().datacenter();
     var answers = new HashMap<String, String>();
     for (Map<?, ?> each : objects(api.get("catalog/nodes"))) {
       if (hostOf(each).equals(text(each, "Node"))) {
@@ -110,6 +105,14 @@ final class Comparison {
     }
     Set<String> services = entries(api.get("catalog/services")).keySet();
     services.remove(AgentState.SERVERS); // Consul lists only the servers that have not moved.
+    answers.putAll(instances(api, node.discovery().host().datacenter(), services));
+    return answers;
+  }
+
+  /// Specifies the datacenter, so that a service does not fail over.
+  private static Map<String, String> instances(
+      ConsulClient api, String datacenter, Set<String> services) throws IOException {
+    var answers = new HashMap<String, String>();
     for (String name : services) {
       for (Map<?, ?> each :
           objects(

@@ -11,9 +11,14 @@ import static dev.verdigris.admin.JsonFields.texts;
 import dev.verdigris.cli.support.CommandFailedException;
 import dev.verdigris.consul.ConsulClient;
 import dev.verdigris.consul.ConsulException;
+import dev.verdigris.net.HostAddresses;
 import java.io.IOException;
 import java.net.HttpURLConnection;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketException;
 import java.nio.file.Path;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -117,16 +122,28 @@ record ConsulAgent(ConsulClient api, Map<String, @Nullable Object> self, List<Ma
         .toList();
   }
 
+  /// Returns the addresses of the [#listeners]. A wildcard stands for all addresses of this host, with
+  /// loopback first.
+  List<InetSocketAddress> reachableAt(String field) throws SocketException {
+    var all = new LinkedHashSet<InetSocketAddress>();
+    for (String listener : listeners(field)) {
+      InetSocketAddress bound = AgentDns.address(listener);
+      if (bound.getAddress().isAnyLocalAddress()) {
+        all.add(new InetSocketAddress(InetAddress.getLoopbackAddress(), bound.getPort()));
+        HostAddresses.current().forEach(ip -> all.add(new InetSocketAddress(ip, bound.getPort())));
+      } else {
+        all.add(bound);
+      }
+    }
+    return List.copyOf(all);
+  }
+
   /// Returns whether more than a token decides who may use the API: a certificate, the permissions of a
   /// socket, or `http_config`. A further port with plain HTTP would bypass that.
   boolean guardsApi() {
     return listeners("HTTPAddrs").isEmpty()
         || !texts(settings(), "AllowWriteHTTPFrom").isEmpty()
         || !texts(settings(), "HTTPBlockEndpoints").isEmpty();
-  }
-
-  List<String> recursors() {
-    return texts(settings(), "DNSRecursors");
   }
 
   /// Returns null if the agent stores nothing, as with `-dev`.

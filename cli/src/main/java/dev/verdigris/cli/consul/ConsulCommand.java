@@ -13,9 +13,9 @@ import dev.verdigris.logs.Logging;
 import dev.verdigris.net.tls.TlsException;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -39,16 +39,14 @@ public final class ConsulCommand extends CommandGroup {
               + " with 1 if something in use is neither supported nor accepted.")
   int check(@Mixin ConsulConfigOption configuration, @Mixin AcceptOption accept)
       throws IOException, TlsException {
-    Set<Loss.Kind> accepted = accept.kinds();
+    Predicate<Loss> accepted = accept.accepted();
     ConsulAgent consul =
         ConsulAgent.read(
             ConsulSetup.client(ConsulEnvironment.read(target().context().environment(), null)));
     Findings found =
         MoveCheck.run(consul, AgentFiles.read(configuration.paths()), Set.of(), progress());
     found.print(report());
-    return found.losses().stream().map(Loss::kind).allMatch(accepted::contains)
-        ? ExitCode.OK
-        : ExitCode.SOFTWARE;
+    return found.losses().stream().allMatch(accepted) ? ExitCode.OK : ExitCode.SOFTWARE;
   }
 
   @Command(
@@ -147,7 +145,7 @@ public final class ConsulCommand extends CommandGroup {
       if (isUndo) {
         new TakeOverUndo(move).run();
       } else {
-        new TakeOver(move, isForced ? EnumSet.allOf(Loss.Kind.class) : accept.kinds()).run();
+        new TakeOver(move, isForced ? _ -> true : accept.accepted()).run();
       }
     }
   }

@@ -10,9 +10,13 @@ record Findings(List<String> carried, List<String> decisions, List<Loss> losses)
   }
 
   void print(Report report) {
+    printWithoutLosses(report);
+    print(report, "In use, but not supported:", losses.stream().map(Loss::toString).toList());
+  }
+
+  void printWithoutLosses(Report report) {
     print(report, "Carries over:", carried);
     print(report, "Needs a decision:", decisions);
-    print(report, "In use, but not supported:", losses.stream().map(Loss::toString).toList());
   }
 
   private static void print(Report report, String title, List<String> lines) {

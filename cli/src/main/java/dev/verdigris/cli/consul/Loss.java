@@ -2,8 +2,12 @@ package dev.verdigris.cli.consul;
 
 import java.util.Locale;
 
-/// Something that clients would notice about a move. The operator accepts it by the name of its kind.
-record Loss(Kind kind, String description) {
+/// Something that clients would notice about a move. The operator accepts it by its name.
+///
+/// @param name the label of its kind, which for a setting is followed by the setting's name
+record Loss(Kind kind, String name, String description) {
+  static final String SETTING_PREFIX = "setting:";
+
   enum Kind {
     // Of the datacenter.
     SKIPPED_ITEMS,
@@ -16,6 +20,7 @@ record Loss(Kind kind, String description) {
     EVENTS,
     UNCHECKED,
     // Of the agent.
+    SETTING,
     DEFINITIONS,
     WATCHES,
     HTTPS,
@@ -35,6 +40,8 @@ record Loss(Kind kind, String description) {
     // Of the moment of a take-over.
     SERVER_IN_USE,
     CONFLICTS,
+    CHECK_RESULTS,
+    DATACENTERS,
     DIFFERENCES,
     UNPUBLISHED;
 
@@ -43,12 +50,18 @@ record Loss(Kind kind, String description) {
     }
 
     Loss of(String description) {
-      return new Loss(this, description);
+      return new Loss(this, label(), description);
     }
+  }
+
+  /// The name needs no quotes in a shell, and has no comma.
+  static Loss ofSetting(String setting, String description) {
+    return new Loss(
+        Kind.SETTING, SETTING_PREFIX + setting.replaceAll("[^\\w.-]", "_"), description);
   }
 
   @Override
   public String toString() {
-    return description + " [" + kind.label() + "]";
+    return description + " [" + name + "]";
   }
 }

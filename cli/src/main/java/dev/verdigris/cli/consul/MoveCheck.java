@@ -245,7 +245,8 @@ final class MoveCheck {
               "the HTTPS port"
                   + (https.clientCa() == null ? "" : ", which requires client certificates"));
     }
-    checkSettings();
+    SettingsCheck.run(consul, files, found);
+    checkListeners();
     if (!files.ignoredFields().isEmpty()) {
       found
           .decisions()
@@ -259,15 +260,25 @@ final class MoveCheck {
           .decisions()
           .add("script checks will run as the node's user; make sure that it can run them");
     }
-    if (!Set.of("*").containsAll(entries(consul.settings().get("DNSServiceTTL")).keySet())) {
+    checkRecursors(AgentDns.read(consul, files).recursors());
+  }
+
+  private void checkRecursors(List<String> recursors) {
+    var dropped = new ArrayList<>(texts(consul.settings(), "DNSRecursors"));
+    dropped.removeAll(recursors);
+    if (!dropped.isEmpty()) {
       found
           .decisions()
           .add(
-              "DNS has one TTL, which will be that of service_ttl \"*\"; for another one, use a"
-                  + " prepared query");
+              "the agent has started with the recursors "
+                  + Report.some(dropped)
+                  + ", which its files do not list; if they are on its command line, add them to a"
+                  + " file");
     }
-    if (!consul.recursors().isEmpty()) {
-      found.carried().add("the recursors, for DNS clients on loopback");
+    if (!recursors.isEmpty()) {
+      found
+          .carried()
+          .add("the recursors " + Report.some(recursors) + ", for DNS clients on loopback");
       if (!consul.listeners("DNSAddrs").stream()
           .allMatch(each -> each.startsWith("127.") || each.startsWith("[::1]"))) {
         addLoss(
@@ -278,39 +289,12 @@ final class MoveCheck {
     }
   }
 
-  private void checkSettings() {
+  private void checkListeners() {
     Map<String, @Nullable Object> settings = consul.settings();
-    if (!objects(settings.get("Watches")).isEmpty()) {
-      addLoss(
-          Loss.Kind.WATCHES,
-          "the agent's watches; run each as a `consul watch` process, which works with a node");
-    }
-
     if (Stream.concat(texts(settings, "HTTPAddrs").stream(), texts(settings, "HTTPSAddrs").stream())
         .anyMatch(each -> each.startsWith("unix:"))) {
       addLoss(
           Loss.Kind.UNIX_SOCKET, "the Unix socket of the HTTP API; point its clients at a port");
-    }
-    if (!texts(settings, "AllowWriteHTTPFrom").isEmpty()) {
-      addLoss(
-          Loss.Kind.WRITE_NETWORKS,
-          "http_config.allow_write_http_from; limit writes with tokens or a firewall");
-    }
-    if (!texts(settings, "HTTPBlockEndpoints").isEmpty()) {
-      addLoss(
-          Loss.Kind.BLOCKED_ENDPOINTS, "http_config.block_endpoints; limit access with policies");
-    }
-    if (!entries(settings.get("HTTPResponseHeaders")).isEmpty()) {
-      addLoss(Loss.Kind.RESPONSE_HEADERS, "http_config.response_headers; add them in a proxy");
-    }
-    if (flag(settings, "EnableAgentTLSForChecks")) {
-      addLoss(
-          Loss.Kind.CHECK_TLS,
-          "enable_agent_tls_for_checks; use a script check for a service that needs the agent's"
-              + " certificate or CA");
-    }
-    if (!text(settings, "DNSAltDomain").isEmpty()) {
-      addLoss(Loss.Kind.ALT_DOMAIN, "alt_domain; use one domain");
     }
     if (Stream.of("DNSPort", "HTTPPort", "HTTPSPort")
         .mapToLong(each -> number(settings, each))

@@ -15,10 +15,11 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -33,9 +34,9 @@ final class TakeOver {
   private final HostMove move;
   private final LocalNode node;
   private final TakeOverFile file;
-  private final Set<Loss.Kind> accepted;
+  private final Predicate<Loss> accepted;
 
-  TakeOver(HostMove move, Set<Loss.Kind> accepted) {
+  TakeOver(HostMove move, Predicate<Loss> accepted) {
     this.move = move;
     this.node = move.node();
     this.file = new TakeOverFile(node);
@@ -58,9 +59,19 @@ final class TakeOver {
           move.consul() + " is the agent " + agent.name() + ", which is not this host's");
     }
     AgentState state = AgentState.ofConsul(agent, move.files());
-    requireAccepted(losses(agent));
+    List<Loss> losses = check(agent);
+    requireAccepted(losses);
+    boolean hasSettings = carrySettings(agent);
     ClusterImport.Result imported = move.importData(agent, false);
-    requireAccepted(differences(agent, imported));
+    List<Loss> differences = conflicts(imported);
+    if (hasSettings) {
+      boolean aclsHideNames = losses.stream().anyMatch(each -> each.kind() == Loss.Kind.DNS_ACLS);
+      differences.addAll(new Rehearsal(move, agent).run(aclsHideNames));
+    } else {
+      move.report()
+          .line("Skipping the rehearsal, because the node needs the updated settings for it.");
+    }
+    requireAccepted(differences);
     AgentHttps https = hasOwnHttps() ? null : AgentHttps.read(agent, move.files(), _ -> {});
     String addresses =
         Stream.of("HTTPAddrs", "HTTPSAddrs", "DNSAddrs")
@@ -74,7 +85,15 @@ final class TakeOver {
       move.report().line("Would take over " + subject + ".");
       return;
     }
+    PortVerification ports = PortVerification.prepare(move, agent, https);
     String omission = switchOver(agent, new Follower(agent, move, state.losses()), imported, https);
+    if (!ports.verify()) {
+      throw new CommandFailedException(
+          "the agent has stopped, but the node does not serve all its addresses"
+              + (omission == null ? "" : ", and lacks some of Consul's last changes")
+              + "; see `verdigris doctor`, or move the host back with: "
+              + move.undoCommand());
+    }
     move.report()
         .line("Took over " + subject + ". Keep the Consul agent from starting at the next boot.");
     if (omission != null) {
@@ -97,7 +116,7 @@ final class TakeOver {
       changes.start();
       prepare(agent, follower);
       loaded = https == null ? null : loadCertificate(https);
-
+      move.requireNotInterrupted();
       awaitStop(follower);
       hasStopped = true;
     } finally {
@@ -115,11 +134,13 @@ final class TakeOver {
     }
   }
 
-  /// Returns those of `consul check`, corrected for this node's configuration and the other hosts' stage.
-  private List<Loss> losses(ConsulAgent agent) throws IOException {
-    List<Loss> losses =
-        MoveCheck.run(agent, move.files(), ImportLedger.excludedPrefixes(node), move.progress())
-            .losses();
+  /// Prints what `consul check` does, and returns its losses, corrected for this node's configuration
+  /// and the other hosts' stage.
+  private List<Loss> check(ConsulAgent agent) throws IOException {
+    Findings found =
+        MoveCheck.run(agent, move.files(), ImportLedger.excludedPrefixes(node), move.progress());
+    found.printWithoutLosses(move.report());
+    List<Loss> losses = found.losses();
     if (!node.discovery().frontEnd(DnsConfig.class).forwardNetworks().isEmpty()) {
       losses.removeIf(each -> each.kind() == Loss.Kind.REMOTE_RECURSION);
     }
@@ -163,8 +184,19 @@ final class TakeOver {
     };
   }
 
-  private List<Loss> differences(ConsulAgent agent, ClusterImport.Result imported)
-      throws IOException, InterruptedException {
+  /// Gives the node the agent's present settings. Returns false if a dry run has left that undone.
+  private boolean carrySettings(ConsulAgent agent) throws IOException {
+    CarriedSettings settings = CarriedSettings.of(agent, AgentDns.read(agent, move.files()));
+    if (!move.isDryRun()) {
+      requireAccepted(settings.applyTo(node, move.report()));
+      return true;
+    }
+    Collection<String> missing = settings.missingIn(node.config()).values();
+    missing.forEach(each -> move.report().line("Would update " + BesideConsul.FILE + ": " + each));
+    return missing.isEmpty();
+  }
+
+  private static List<Loss> conflicts(ClusterImport.Result imported) {
     var losses = new ArrayList<Loss>();
     if (imported.conflicts() > 0) {
       losses.add(
@@ -173,22 +205,16 @@ final class TakeOver {
                   + imported.conflicts()
                   + " conflicts; resolve them with `verdigris consul import`"));
     }
-    new Comparison(agent.api(), node)
-        .ofCatalog()
-        .forEach(each -> losses.add(Loss.Kind.DIFFERENCES.of(each)));
     return losses;
   }
 
   private void requireAccepted(List<Loss> losses) {
     losses.forEach(
-        each ->
-            move.report()
-                .line((accepted.contains(each.kind()) ? "ignoring: " : "obstacle: ") + each));
+        each -> move.report().line((accepted.test(each) ? "ignoring: " : "obstacle: ") + each));
     String missing =
         losses.stream()
-            .map(Loss::kind)
-            .filter(kind -> !accepted.contains(kind))
-            .map(Loss.Kind::label)
+            .filter(accepted.negate())
+            .map(Loss::name)
             .distinct()
             .collect(Collectors.joining(","));
     if (!missing.isEmpty()) {

@@ -93,11 +93,10 @@ final class TakeOverFile {
         "dns_addr = "
             + addresses(
                 agent.listeners("DNSAddrs"), discovery.frontEnd(DnsConfig.class).addresses()));
-    if (!agent.recursors().isEmpty()) {
+    // The take-over may have updated the recursors, or the operator may have removed them.
+    DnsConfig dns = node.target().nodeConfig().get(DiscoveryConfig.class).frontEnd(DnsConfig.class);
+    if (!AgentDns.read(agent, files).recursors().isEmpty() && !dns.recursors().isEmpty()) {
       lines.add("dns_forward = true");
-      if (discovery.frontEnd(DnsConfig.class).recursors().isEmpty()) {
-        lines.add("dns_recursors = " + ConfigFragment.list(agent.recursors()));
-      }
     }
     lines.add(https == null ? "" : https.toToml(agent.listeners("HTTPSAddrs")));
     lines.add("[consul]\nmigration = \"moved\"\n");

@@ -6,12 +6,12 @@ import dev.verdigris.cli.nodes.NodeFiles;
 import dev.verdigris.cli.nodes.NodeProcess;
 import dev.verdigris.cli.nodes.Polling;
 import dev.verdigris.cli.nodes.Topology;
+import dev.verdigris.cli.output.Shell;
 import dev.verdigris.cli.support.AddressText;
 import dev.verdigris.client.ClientException;
 import dev.verdigris.console.ConsoleConfig;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -111,7 +111,7 @@ public final class DevclusterRunner implements AutoCloseable {
     if (nodes.getLast().name().endsWith(RegionLayout.GATEWAY) && cluster.hasDiscovery()) {
       text.append("The gateways connect the regions. Show their state with:\n    ")
           .append(console.program() + " bridge status --config ")
-          .append(shellQuote(nodes.getLast().files().config()) + "\n");
+          .append(Shell.quote(nodes.getLast().files().config()) + "\n");
     } else if (clusters.size() > 1) {
       text.append("These groups are not linked, so they form separate clusters:\n");
       clusters.forEach(
@@ -143,7 +143,7 @@ public final class DevclusterRunner implements AutoCloseable {
                     hasSchema,
                     !topology.isDirect()),
                 console.program(),
-                shellQuote(files.config())));
+                Shell.quote(files.config())));
     if (cluster.hasDiscovery()) {
       text.append(discoverySummary(first, width));
     }
@@ -174,14 +174,8 @@ public final class DevclusterRunner implements AutoCloseable {
         """
             .formatted(
                 console.program(),
-                shellQuote(linked.getFirst().files().config()),
+                Shell.quote(linked.getFirst().files().config()),
                 linked.getLast().dns().getPort());
-  }
-
-  /// Quotes a path for a shell if necessary.
-  private static String shellQuote(Path file) {
-    String path = file.toString();
-    return path.matches("[\\w./-]+") ? path : "'" + path.replace("'", "'\\''") + "'";
   }
 
   /// Reports nodes that exit, until none is left.
@@ -201,7 +195,7 @@ public final class DevclusterRunner implements AutoCloseable {
                     + "\nRestart it with: "
                     + console.program()
                     + " agent --config "
-                    + shellQuote(node.files().config()));
+                    + Shell.quote(node.files().config()));
       }
       running.removeAll(exited);
       if (running.isEmpty()) {

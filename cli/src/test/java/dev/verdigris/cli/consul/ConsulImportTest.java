@@ -37,6 +37,7 @@ class ConsulImportTest {
   private CurrentConsul consul;
   private Agent agent;
   private Path config;
+  private int port;
   private ConsulClient api;
   private Cli cli = new Cli();
 
@@ -46,7 +47,7 @@ class ConsulImportTest {
     consul.responses.put(
         "kv/",
         "[{'Key':'a','Value':'MQ=='},{'Key':'b','Value':null,'Flags':18446744073709551615}]");
-    int port = ReservedPort.reserve().number();
+    port = ReservedPort.reserve().number();
     String text =
         """
         db.path = '%1$s/state.db'
@@ -225,6 +226,25 @@ class ConsulImportTest {
   @Test
   void takeOverCopiesWhatChangesUntilTheAgentStops(@TempDir Path definitions) throws Exception {
     consul.responses.put("acl/tokens", "[{'AccessorID':'1','SecretID':'" + SECRET + "'}]");
+    FutureTask<Integer> status = startTakeOver(definitions);
+
+    consul.responses.put("acl/tokens", "[]");
+    consul.responses.put("kv/", "[{'Key':'a','Value':'Mg=='},{'Key':'c','Value':'MQ=='}]");
+    for (int round = 0; round < 3; round++) { // The second one is complete, and follows the change.
+      consul.interleaved.putAll(Map.of("kv/", () -> {}, "acl/tokens", () -> {}));
+      consul.index.incrementAndGet();
+      await().atMost(Duration.ofMinutes(1)).until(consul.interleaved::isEmpty);
+    }
+    consul.close();
+
+    assertThat(status.get()).as(cli.err()).isZero();
+    assertThat(keys()).containsExactly("a=Mg==/0", "c=MQ==/0");
+    assertThatThrownBy(() -> api.withToken(SECRET).get("catalog/nodes"))
+        .hasMessageContaining("ACL not found");
+  }
+
+  /// Returns once the command waits for the agent to stop.
+  private FutureTask<Integer> startTakeOver(Path definitions) {
     Path asked = definitions.resolve("asked");
     var status =
         new FutureTask<>(
@@ -240,20 +260,41 @@ class ConsulImportTest {
     Thread.ofPlatform().start(status);
     await().atMost(Duration.ofMinutes(1)).until(() -> Files.exists(asked) || status.isDone());
     assertThat(status.isDone()).as(cli.out() + cli.err()).isFalse();
+    return status;
+  }
 
-    consul.responses.put("acl/tokens", "[]");
-    consul.responses.put("kv/", "[{'Key':'a','Value':'Mg=='},{'Key':'c','Value':'MQ=='}]");
-    for (int round = 0; round < 3; round++) { // The second one is complete, and follows the change.
-      consul.interleaved.putAll(Map.of("kv/", () -> {}, "acl/tokens", () -> {}));
-      consul.index.incrementAndGet();
-      await().atMost(Duration.ofMinutes(1)).until(consul.interleaved::isEmpty);
-    }
+  @Test
+  void takeOverThatLeavesAPortUnservedFailsWithTheWayBack(@TempDir Path definitions)
+      throws Exception {
+    consul.responses.put(
+        "agent/self",
+        "{'Config':{'Datacenter':'dc1','NodeName':'a'},'DebugConfig':{'HTTPAddrs':['tcp://%s']}}"
+            .formatted(consul.address()));
+    ConfigFragment.of(config, "zzz.toml")
+        .write("discovery.consul_api_addr = '127.0.0.1:" + port + "'");
+    FutureTask<Integer> status = startTakeOver(definitions);
+
     consul.close();
 
-    assertThat(status.get()).as(cli.err()).isZero();
-    assertThat(keys()).containsExactly("a=Mg==/0", "c=MQ==/0");
-    assertThatThrownBy(() -> api.withToken(SECRET).get("catalog/nodes"))
-        .hasMessageContaining("ACL not found");
+    assertThat(status.get()).isOne();
+    assertThat(cli.out())
+        .contains("failed: HTTP at " + consul.address())
+        .doesNotContain("Took over");
+    assertThat(cli.err()).contains("take-over --undo --consul-config " + definitions);
+  }
+
+  @Test
+  void takeOverStopsAtOverriddenSettingAndAtMissingDatacenter(@TempDir Path definitions)
+      throws IOException {
+    consul.responses.put("catalog/datacenters", "['dc1','dc2']");
+    ConfigFragment.of(config, "own.toml").write("discovery.dns_ttl_secs = 9");
+    String files = "--consul-config=" + definitions;
+
+    assertThat(run("take-over", files)).isOne();
+    assertThat(cli.err()).contains("add --accept setting:dns_ttl_secs");
+
+    assertThat(run("take-over", files, "--accept=setting:dns_ttl_secs,differences")).isOne();
+    assertThat(cli.out()).contains("obstacle: Consul has the datacenter dc2");
   }
 
   @Test

@@ -9,6 +9,7 @@ import dev.verdigris.net.tls.CertificateAuthority;
 import dev.verdigris.net.tls.CertificateFiles;
 import dev.verdigris.net.tls.KeyFiles;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -97,12 +98,50 @@ class MoveCheckTest {
           'DNSAddrs':['tcp://0.0.0.0:8600'],'DNSRecursors':['127.0.0.1:1'] | [remote-recursion]
           'ACLsEnabled':true,'DNSAddrs':['tcp://127.0.0.1:8600'] | [dns-acls]
           'ACLsEnabled':true,'ACLEnableKeyListPolicy':true | [key-listing]
+          'DNSSOA':{'Minttl':60,'Retry':600} | [setting:dns_config.soa.min_ttl]
+          'Telemetry':{'PrometheusOpts':{'Expiration':'1h0m0s','Name':'consul'}} | [setting:telemetry.prometheus_retention_time]
+          'DNSAllowStale':false,'MaxQueryTime':'10m0s' | [setting:dns_config.allow_stale]
+          'Novel':{'Mode':'on','Size':0,'Token':'hidden'} | [setting:Novel.Mode]
           """)
   void reportsSettingThatATakeOverWouldDrop(String setting, String finding) throws IOException {
     assertThat(unsupported()).isEmpty();
     configure(setting);
 
     assertThat(unsupported()).singleElement().asString().contains(finding);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          novel { enabled = false } log_level = "debug" | [setting:novel.enabled]
+          "a,b;c" = 1 | [setting:a_b_c]
+          ui_config { enabled = true } max_query_time = "600s" | [setting:ui]
+          watches = [{ type = "event", name = "deploy" }] | [watches]
+          dns_config { service_ttl { "*" = "5s" web = "1s" } node_ttl = "5s" } | [setting:dns_config.service_ttl]
+          dns_config { node_ttl = "5s" a_record_limit = 0 } | [setting:dns_config.node_ttl]
+          check { name = "unloaded" args = ["true"] interval = "1s" } | [definitions]
+          """)
+  void reportsWhatOnlyTheFilesShow(String hcl, String name) throws IOException {
+    Files.writeString(config.resolve("agent.hcl"), hcl);
+
+    assertThat(unsupported()).singleElement().asString().endsWith(name);
+  }
+
+  @Test
+  void carriesRecursorsOfAllFilesAsAddresses() throws IOException {
+    configure("'DNSRecursors':['127.0.0.9']");
+    Files.writeString(config.resolve("a.hcl"), "recursors = [\"localhost\", \"::1\"]");
+    Files.writeString(config.resolve("b.hcl"), "recursors = [\"[::1]:54\"]");
+
+    AgentDns dns = AgentDns.read(ConsulAgent.read(api), AgentFiles.read(List.of(config)));
+
+    assertThat(dns.recursorAddresses())
+        .containsExactly(
+            new InetSocketAddress("127.0.0.1", 53),
+            new InetSocketAddress("::1", 53),
+            new InetSocketAddress("::1", 54));
   }
 
   @ParameterizedTest
@@ -149,6 +188,15 @@ class MoveCheckTest {
     assertThat(AgentHttps.read(ConsulAgent.read(api), AgentFiles.read(List.of(config)), _ -> {}))
         .isEqualTo(new AgentHttps(files, files.certificate()));
     assertThat(unsupported()).singleElement().asString().endsWith("[tls-versions]");
+
+    // The agent reports what it had before a reload.
+    configure("'HTTPSAddrs':['tcp://127.0.0.1:8501'],'VerifyIncoming':false,'CertFile':'/old'");
+    Files.writeString(
+        config.resolve("reloaded.hcl"),
+        "verify_incoming = true cert_file = \"%1$s\" ca_file = \"%1$s\""
+            .formatted(files.certificate()));
+    assertThat(AgentHttps.read(ConsulAgent.read(api), AgentFiles.read(List.of(config)), _ -> {}))
+        .isEqualTo(new AgentHttps(files, files.certificate()));
   }
 
   @Test
