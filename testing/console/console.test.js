@@ -8,10 +8,13 @@ import { setTimeout as pause } from "node:timers/promises";
 import axe from "axe-core";
 import { chromium } from "playwright-core";
 import { TIMEOUT_MS, TOKENS, createCluster, until } from "./cluster.js";
+import { findLayoutFaults } from "./layout.js";
 
 /** @typedef {import("playwright-core").Page} Page */
 /** @typedef {import("playwright-core").Locator} Locator */
 
+const PHONE = { width: 390, height: 844 };
+const LAPTOP = { width: 1280, height: 860 };
 const MARKUP = `<img src="x" onerror="document.title='injected'"><script>document.title='injected'</script>`;
 const ENDLESS = "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n) SELECT count(*) FROM n";
 
@@ -31,7 +34,7 @@ after(() => browser.close());
  */
 function browserTest(name, body) {
   test(name, async () => {
-    const context = await browser.newContext({ viewport: { width: 1360, height: 860 }, ignoreHTTPSErrors: true });
+    const context = await browser.newContext({ viewport: LAPTOP, ignoreHTTPSErrors: true });
     context.setDefaultTimeout(TIMEOUT_MS);
     /** @type {string[]} */
     const faults = [];
@@ -76,16 +79,34 @@ async function open(page, node, view, token = TOKENS.admin) {
  * @param {Page} page
  * @param {string} name
  */
-async function screenshot(page, name) {
-  if (process.env.SCREENSHOTS) await page.screenshot({ path: join(process.env.SCREENSHOTS, `${name}.png`) });
+async function screenshot(page, name, fullPage = false) {
+  if (process.env.SCREENSHOTS) await page.screenshot({ path: join(process.env.SCREENSHOTS, `${name}.png`), fullPage });
 }
 
 /**
- * Checks the page for accessibility faults in both themes.
+ * Checks that nothing overflows or is truncated, on a phone and on a laptop.
+ * @param {Page} page
+ * @param {string} name
+ */
+async function checkLayout(page, name) {
+  const initial = page.viewportSize() ?? LAPTOP;
+  for (const size of [PHONE, LAPTOP]) {
+    await page.setViewportSize(size);
+    await page.evaluate(() => scrollTo(0, 0));
+    await screenshot(page, `${name}-${size.width}`, true);
+    const faults = await page.evaluate(findLayoutFaults);
+    assert.deepEqual(faults, [], `${name} at ${size.width} px: ${faults.join("; ")}`);
+  }
+  await page.setViewportSize(initial);
+}
+
+/**
+ * Checks the page's layout, and its accessibility in both themes.
  * @param {Page} page
  * @param {string} name
  */
 async function review(page, name) {
+  await checkLayout(page, name);
   if (await page.evaluate(() => !("axe" in window))) await page.evaluate(`${axe.source}; null`);
   for (const colorScheme of /** @type {const} */ (["dark", "light"])) {
     await page.emulateMedia({ colorScheme, reducedMotion: "reduce" });
@@ -144,7 +165,7 @@ browserTest("signing in needs a valid token, which lasts until signing out", asy
   await page.getByLabel("Token").fill("wrong");
   await press(page, "Sign in");
   await see(page.getByRole("alert"), "does not accept this token");
-  await screenshot(page, "sign-in-rejected");
+  await checkLayout(page, "sign-in-rejected");
   await page.getByLabel("Token").fill(` ${TOKENS.admin} `);
   await press(page, "Sign in");
   await region(page, "Recent changes").waitFor();
@@ -216,8 +237,8 @@ browserTest("the cluster view handles 1,000 members", async (page) => {
   await see(table, "1–50 of 1,000");
   assert.equal(await table.locator(".overview span").count(), 1000);
   await seeAll(rows(table).first(), /^00000900Down/);
-  await table.locator(".overview").evaluate((element) => element.scrollIntoView({ block: "center" }));
-  await screenshot(page, "cluster-1000");
+
+  await checkLayout(page, "cluster-1000");
   await press(table, "Round trip");
   await seeAll(rows(table).first(), /^00000555.*480 ms/);
   await press(table, "Next");
@@ -230,13 +251,18 @@ browserTest("the cluster view handles 1,000 members", async (page) => {
   await seeAll(rows(table), /^00000407/);
 });
 
-browserTest("the overview leads from a failing instance to its host and its timeline", async (page) => {
+browserTest("the overview leads from a failing instance to its host and its timeline on a phone", async (page) => {
+  await page.setViewportSize(PHONE);
   await open(page, ams, "");
-  await seeAll(rows(region(page, "Failing instances")), /^Criticalweb-2.*version=1.4.*503/, /^Warningcheckout-3/);
+  await seeAll(
+    rows(region(page, "Failing instances")),
+    /^Left outweb-2.*version=1.4.*503/,
+    /^Returnedwarningcheckout-3/,
+  );
   await see(region(page, "Recent changes"), "503 Service Unavailable");
   await review(page, "overview");
   await follow(page, "fra");
-  await seeAll(rows(page), /^Criticalweb-2/, /checkout-2/);
+  await seeAll(rows(page), /^Left outweb-2/, /checkout-2/);
   await seeAll(page.getByRole("group", { name: "Release" }), /^Release\d\S+Of/);
   await review(page, "host");
   await follow(page, "web");
@@ -245,6 +271,7 @@ browserTest("the overview leads from a failing instance to its host and its time
   await see(region(page, "Recent changes"), MARKUP);
   await ams.setHealth("web-1", "passing", "OK");
   await bar.locator(".left_out[title*='<img'] ~ .returned").first().waitFor();
+  await page.setViewportSize(LAPTOP);
   await review(page, "timeline");
 });
 
@@ -289,7 +316,93 @@ browserTest("the overview and the timeline handle the failure of 1,000 hosts", a
   await follow(page, "fleet");
   await see(region(page, "Timeline"), "1–50 of 1,000");
   await seeAll(region(page, "Timeline").getByRole("listitem").first(), /^fleet host-070 min out$/);
-  await screenshot(page, "timeline-1000");
+  await checkLayout(page, "timeline-1000");
+});
+
+browserTest("the history shows what a registration changed and who removed it, and no password", async (page) => {
+  await open(page, ams, "services/mail");
+  const changes = region(page, "Recent changes").getByRole("listitem");
+  try {
+    await ams.register("mail", "mail-1", "10.0.1.40:25", []);
+    await see(changes, "mail/mail-1");
+    await ams.register("mail", "mail-1", "10.0.1.40:52", []);
+    await see(changes.filter({ hasText: /^Modified/ }), "port changed from 25 to 52");
+    await see(changes.filter({ hasText: /^Request/ }), /^admin from .* 25 to 52/);
+    await ams.setHealth("mail-1", "critical", "cannot reach postgres://app:hunter2@db.test/mail");
+    await see(changes, "db.test");
+    await see(rows(page), "db.test");
+    assert.doesNotMatch(await page.locator("main").innerText(), /hunter2/);
+  } finally {
+    await ams.consul("PUT", "agent/service/deregister/mail-1");
+  }
+  await see(changes, /admin from 127\.0\.0\.1.* deregistered/);
+  await checkLayout(page, "history");
+});
+
+browserTest("an outage is shown beside the flapping that preceded it", async (page) => {
+  const now = Date.now();
+  const instance = {
+    service: "api",
+    id: "api",
+    node: "fra",
+    datacenter: "dc1",
+    before: "returned",
+    evidence: "current",
+    reason: "",
+  };
+  const entries = [
+    { ...instance, change: "left", after: "left_out", since: now - 20_000, time: now - 20_000, count: 1, event: 2 },
+    {
+      ...instance,
+      change: "flapped",
+      after: "returned",
+      since: now - 90_000,
+      time: now - 40_000,
+      count: 12,
+      event: 1,
+      between: "check api is critical: slow",
+    },
+  ];
+  await page.route("**/discovery/history*", (route) =>
+    route.fulfill({ json: { begins: now - 120_000, now, next: 0, entries } }),
+  );
+  await open(page, fra, "services/api");
+  await see(region(page, "Timeline"), "20 s out, flapped");
+  await see(region(page, "Recent changes"), "In between: check api is critical: slow");
+});
+
+browserTest("an instance that is only last known, or fails open, never counts as passing", async (page) => {
+  const common = { status: "passing", returned: true, unsupervised: false };
+  const json = [
+    { ...common, node: "fra", id: "checkout-2", evidence: "last_known", reason: "this node is isolated" },
+    { ...common, node: "fra", id: "web-2", evidence: "fail_open", reason: "no instance passes" },
+  ];
+  await page.route("**/discovery/explain?exceptions", (route) => route.fulfill({ json }));
+  await open(page, ams, "overview");
+  await seeAll(
+    rows(region(page, "Failing instances")),
+    /^Fails openweb-2/,
+    /^Last knowncheckout-2.*This node is isolated/,
+    /checkout-3/,
+  );
+  await checkLayout(page, "overview-last-known");
+  await follow(page, "checkout");
+  await press(page, "Passing");
+  await seeAll(rows(page), /^Returnedcheckout-1/);
+  await page.route("**/discovery/explain?exceptions", (route) =>
+    route.fulfill({ status: 503, json: { error: "not ready" } }),
+  );
+  await see(page, "Lookups may differ from this page");
+  await seeAll(rows(page), /checkout-1/, /checkout-2/);
+});
+
+browserTest("the layout check notices a truncated host name and an overflow", async (page) => {
+  await open(page, fra, "services/web");
+  const name = region(page, "Timeline").locator(".name", { hasText: "lon-" });
+  await name.evaluate(({ style }) => Object.assign(style, { overflow: "hidden", whiteSpace: "nowrap" }));
+  assert.match(String(await page.evaluate(findLayoutFaults)), /cut off: +lon-/);
+  await page.locator("main").evaluate(({ style }) => style.setProperty("width", "1400px"));
+  assert.match(String(await page.evaluate(findLayoutFaults)), /scrolls sideways/);
 });
 
 browserTest("10,000 keys can be browsed, and one created, edited and deleted", async (page) => {
@@ -329,8 +442,8 @@ browserTest("the services view puts failing instances first, filters them and up
   await open(page, ams, "services");
   await seeAll(
     rows(page),
-    /^Criticalweb-2.*503/,
-    /^Warningcheckout-3/,
+    /^Left outweb-2.*503/,
+    /^Returnedwarningcheckout-3/,
     /cache-1/,
     /checkout-1/,
     /checkout-2/,
@@ -345,16 +458,16 @@ browserTest("the services view puts failing instances first, filters them and up
   await press(page, "Instances");
   await fra.setHealth("web-2", "passing", "OK");
   await lon.setHealth("web-3", "critical", MARKUP);
-  await seeAll(rows(page), /^Criticalweb-3.*<img src/, /checkout-3/);
+  await seeAll(rows(page), /^Left outweb-3.*<img src/, /checkout-3/);
   await lon.setHealth("web-3", "passing", "OK");
   await press(page, "All");
   await follow(page, "web");
-  await seeAll(rows(page), /^Passingweb-1/, /^Passingweb-2/, /^Passingweb-3/);
+  await seeAll(rows(page), /^Returnedweb-1/, /^Returnedweb-2/, /^Returnedweb-3/);
   await lon.setHealth("web-3", "critical", MARKUP);
   await press(page, "Why");
   await seeAll(
     rows(page),
-    /^Left outweb-3.*is critical.*lon: check .* critical.*<img src/,
+    /^Left outweb-3.*is critical.*lon-\S+: check .* critical.*<img src/,
     /^Returnedweb-1.*ams: agent alive/,
     /^Returnedweb-2/,
   );
@@ -365,13 +478,17 @@ browserTest("the services view puts failing instances first, filters them and up
   await seeAll(rows(page), /web-3/);
   await page.getByLabel("Filter by name").fill("nothing");
   await see(page, "No matching instances");
-  await screenshot(page, "services-no-match");
+  await checkLayout(page, "services-no-match");
 });
 
 browserTest("the services view and the host view show the rows of a query", async (page) => {
   await fra.write("INSERT INTO events VALUES (-1, 'passing'), (-2, 'warning')");
   await open(page, ams, "services/shop");
-  await seeAll(rows(page), /^Warningm-2.*Row status/, /^Passingm-1.*10\.0\.9\.1:80.*Row of the query machines/);
+  await seeAll(
+    rows(page),
+    /^Returnedwarningm-2.*Row status/,
+    /^Returnedm-1.*10\.0\.9\.1:80.*Row of the query machines/,
+  );
   await follow(page, "fra");
   await see(region(page, "Services"), "m-1");
   await fra.write("DELETE FROM events WHERE id < 0");
@@ -383,6 +500,8 @@ browserTest("a table shows its rows, its schema and the writer of a cell", async
   await fra.write("UPDATE orders SET status = 'shipped' WHERE id = 3");
   await until(async () => (await ams.query("SELECT status FROM orders WHERE id = 3")).includes("shipped"));
   await open(page, ams, "data");
+  const tables = page.getByRole("navigation", { name: "Data" });
+  await seeAll(tables, /TablescustomerseventsnotesordersBuilt-in tables.*discovery_kv/);
   await follow(page, "orders");
   await see(page, "1–50 of 120");
   const panel = page.getByRole("complementary");
@@ -396,7 +515,7 @@ browserTest("a table shows its rows, its schema and the writer of a cell", async
   await seeAll(rows(page), /^4LeslieBrass lamp30\.0open$/);
   await page.getByRole("gridcell", { name: "open" }).click();
   await lon.write("UPDATE orders SET status = 'paid' WHERE id = 4");
-  await seeAll(panel.locator("dd").first(), /^lon$/);
+  await seeAll(panel.locator("dd").first(), /^lon-\S+$/);
   await press(page, "Schema");
   await see(page, "orders_by_status");
   await review(page, "data-schema");
@@ -409,7 +528,7 @@ browserTest("the live mode of the editor highlights inserts, updates and deletes
   await page.clock.install();
   await open(page, fra, "data");
   await see(page, "Run a statement");
-  await screenshot(page, "editor-empty");
+  await checkLayout(page, "editor-empty");
   await page.getByRole("switch", { name: "Live" }).check();
   await runSql(
     page,
@@ -475,7 +594,7 @@ browserTest("the editor reports errors, limits its rows, and writes only after c
   await see(page, "First 10,000 rows");
   await runSql(page, "DELETE FROM orders WHERE id = 1 RETURNING item");
   await see(page, "This statement writes");
-  await screenshot(page, "editor-confirm");
+  await checkLayout(page, "editor-confirm");
   assert.match(await fra.query("SELECT item FROM orders WHERE id = 1"), /Brass lamp/);
   await press(page, "Run as a transaction");
   await see(page, "1 row changed");
@@ -521,7 +640,7 @@ browserTest("conflicts are listed until they are resolved", async (page) => {
   await review(page, "conflicts");
   await fra.write("DELETE FROM customers");
   await see(page, "No conflicts");
-  await screenshot(page, "conflicts-empty");
+  await checkLayout(page, "conflicts-empty");
 });
 
 browserTest("the activity view lists live queries and cancels a statement", async (page) => {
@@ -531,12 +650,12 @@ browserTest("the activity view lists live queries and cancels a statement", asyn
   await open(page, ams, "activity");
   await see(page, "No statements are running");
   await see(region(page, "Memory"), "Service catalog");
-  await screenshot(page, "activity-empty");
+  await checkLayout(page, "activity-empty");
   await see(region(page, "Live queries"), "discovery_checks");
   const outcome = ams.query(ENDLESS).catch(String);
   const row = rows(region(page, "Running statements")).filter({ hasText: "RECURSIVE" });
   await seeAll(row, /admin/);
-  await screenshot(page, "activity-light");
+  await checkLayout(page, "activity-light");
   await row.getByRole("button").click();
   await see(page, "was canceled");
   assert.match(await outcome, /cancel/);
@@ -570,7 +689,7 @@ browserTest("a user with grants sees only what they allow, until the token is re
   assert.equal(await page.getByRole("button", { name: "New key" }).count(), 0);
   await follow(page, "Activity");
   await see(page, "For admins only");
-  await screenshot(page, "activity-restricted");
+  await checkLayout(page, "activity-restricted");
   await lon.configure({ peer: ams, tokens: { admin: TOKENS.admin } });
   await see(page, "does not accept this token");
 });
@@ -618,52 +737,47 @@ browserTest("the services view has states for loading, no services and no discov
   await page.route("**/v1/subscriptions?*", () => {});
   await open(page, fra, "services");
   await page.getByRole("status", { name: "Loading" }).waitFor();
-  await screenshot(page, "services-loading");
+  await checkLayout(page, "services-loading");
   await page.route("**/v1/subscriptions?*", (route) =>
     route.fulfill({ body: '{"columns":[]}\n{"eoq":{"time":0}}\n{"eob":{"change_id":0}}\n' }),
   );
   await page.reload();
   await see(page, "No services are registered");
-  await screenshot(page, "services-empty");
+  await checkLayout(page, "services-empty");
   await page.route("**/v1/subscriptions?*", (route) =>
     route.continue({ postData: route.request().postData()?.replaceAll("discovery_", "absent_") }),
   );
   await page.reload();
   await see(page, "Service discovery is not enabled");
-  await page.setViewportSize({ width: 420, height: 860 });
-  await follow(page, "Cluster");
-  await see(page, "this node");
-  await screenshot(page, "cluster-narrow");
-  assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), 420);
 });
 
 browserTest("a failed node, its instances and the problems of this node are shown", async (page) => {
   await open(page, ams, "services/web");
   await see(page, "web-3");
   await lon.kill();
-  await seeAll(rows(page).first(), /^Criticalweb-3.*The node is down/);
-  await screenshot(page, "services-node-down");
+  await seeAll(rows(page).first(), /^Left outweb-3.*The node is down/);
+  await checkLayout(page, "services-node-down");
   await follow(page, "Cluster");
-  await seeAll(rows(region(page, "Members")).first(), /^lonDown/);
+  await seeAll(rows(region(page, "Members")).first(), /^lon-\S+Down.*ince \d{4}-/);
   writeFileSync(join(ams.directory, "services", "broken.json"), "{");
   await see(region(page, "Problems"), "broken.json");
   await see(page.getByRole("banner"), "Degraded");
   await review(page, "cluster-problems");
   await follow(page, "Overview");
-  await see(region(page, "Down and suspected hosts"), "lon");
+  await seeAll(rows(region(page, "Down and suspected hosts")), /^Downlon-.*ince \d{4}-/);
   await see(region(page, "Problems"), "broken.json");
-  await screenshot(page, "overview-problems");
+  await checkLayout(page, "overview-problems");
 });
 
 browserTest("the page reports that its node is gone, and continues after a restart", async (page) => {
   await open(page, fra, "services/cache");
-  await seeAll(rows(page), /^Passingcache-1/);
+  await seeAll(rows(page), /^Returnedcache-1/);
   await fra.kill();
   await see(page, "Reconnecting");
   await see(page.getByRole("alert"), "The node does not respond");
-  await screenshot(page, "disconnected");
+  await checkLayout(page, "disconnected");
   await ams.setHealth("cache-1", "critical", "Out of memory");
   await fra.start();
-  await seeAll(rows(page), /^Criticalcache-1.*Out of memory/);
+  await seeAll(rows(page), /^Left outcache-1.*Out of memory/);
   await page.getByRole("alert").waitFor({ state: "detached" });
 });

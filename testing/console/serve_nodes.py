@@ -19,6 +19,7 @@ from harness.workspaces import workspace
 
 TOKENS = {"admin": "admin-" * 6, "shop": "shop-" * 7}
 GRANTS = {"admin": 'role = "admin"', "shop": 'role = "read"\nread = ["orders"]'}
+HOST_NAMES = {"lon": "lon-production-checkout-worker-017.example.test"}  # as long as in a cloud
 SCHEMA = """
 CREATE TABLE customers (
   id INTEGER NOT NULL PRIMARY KEY, name TEXT NOT NULL DEFAULT '', email TEXT UNIQUE
@@ -68,7 +69,7 @@ def actions(node: PlainNode, nodes: dict[str, PlainNode]) -> dict[str, Action]:
     def configure(peers: list[str], tokens: dict[str, str]) -> None:
         settings = f"""
             [discovery]
-            node_name = "{node.name}"
+            node_name = "{HOST_NAMES.get(node.name, node.name)}"
             dns_addr = []
             service_paths = ["{node.directory}/services"]
             consul_api_addr = "127.0.0.1:{consul_port}"

@@ -1,5 +1,6 @@
 package dev.verdigris.console;
 
+import dev.verdigris.component.HostState;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
@@ -20,16 +21,19 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The data of the cluster view, as this node sees it. Thread-safe.
 final class ClusterEndpoints {
   private final NodeContext node;
+  private final Supplier<List<HostState>> hosts;
   private final DelayHistogram delays = new DelayHistogram();
   private final AtomicBoolean isMeasuring = new AtomicBoolean();
 
-  ClusterEndpoints(NodeContext node) {
+  ClusterEndpoints(NodeContext node, Supplier<List<HostState>> hosts) {
     this.node = node;
+    this.hosts = hosts;
   }
 
   /// Returns the health of this node, and the counters for the charts. It also responds while the
@@ -98,6 +102,13 @@ final class ClusterEndpoints {
     var missing = new HashMap<ActorId, Long>();
     sample.lag().actors().forEach(each -> missing.put(each.actor(), each.versions()));
     Map<ActorId, ActorVersions> versions = node.store().versionVector();
+    var hostStates = new HashMap<ActorId, Map<String, Object>>();
+    for (HostState host : hosts.get()) {
+      if (host.actor() != null && !host.state().equals("alive")) {
+        hostStates.put(
+            host.actor(), Map.of("state", host.state(), "since", host.since().toEpochMilli()));
+      }
+    }
     var members = new ArrayList<Map<String, @Nullable Object>>();
     for (MemberView member : node.hosts()) {
       ActorId actor = member.identity().actor();
@@ -106,6 +117,7 @@ final class ClusterEndpoints {
       json.put("actor_id", actor.toUuidString());
       json.put("address", member.identity().address().toString());
       json.put("state", member.liveness().name().toLowerCase(Locale.ROOT));
+      json.put("host", hostStates.get(actor));
       json.put("rtt_ms", median(member.roundTrips()));
       json.put("head", head(versions, actor));
       json.put("missing_versions", missing.getOrDefault(actor, 0L));

@@ -44,7 +44,7 @@ final class ConsoleComponent implements Component<ConsoleConfig> {
 
   @Override
   public List<WebRoute> webRoutes() {
-    var cluster = new ClusterEndpoints(context.node());
+    var cluster = new ClusterEndpoints(context.node(), context::hosts);
     var data = new DataEndpoints(context.node().store());
     var activity = new ActivityEndpoints(context.node());
     return List.of(

@@ -30,6 +30,7 @@ import {
  * @property {string} actor_id
  * @property {string} address
  * @property {State} state
+ * @property {{ state: string, since: number } | null} [host] its state in the view of hosts, unless that is `alive`
  * @property {number | null} rtt_ms
  * @property {number} head
  * @property {number} missing_versions
@@ -70,6 +71,14 @@ const DELAY = {
   emptyText: "Waiting for a write from another node",
 };
 
+/**
+ * A host can still respond while its agent is down, so the text has the host's state if that differs.
+ * @param {Peer} member
+ */
+export function sinceText({ state, host }) {
+  return host ? `${host.state === state ? "Since" : `Host ${host.state} since`} ${dateTime(host.since)}` : "";
+}
+
 const unknown = () => span("muted", "–");
 
 /** @type {import("./widgets.js").Column<Member>[]} */
@@ -79,7 +88,7 @@ const COLUMNS = [
     sortKey: (member) => member.name,
     cell: (member) =>
       div(
-        "inline",
+        "toolbar",
         strong("", member.hasPage ? hostLink(member.name) : member.name),
         member.isLocal && chip("this node"),
       ),
@@ -87,7 +96,7 @@ const COLUMNS = [
   {
     name: "State",
     sortKey: (member) => RANKS[member.state],
-    cell: ({ state }) => badge(TONES[state], capitalize(state)),
+    cell: (member) => [badge(TONES[member.state], capitalize(member.state)), div("small muted", sinceText(member))],
   },
   { name: "Release", sortKey: (member) => member.release ?? "", cell: (member) => member.release ?? unknown() },
   { name: "Address", sortKey: (member) => member.address, cell: (member) => span("mono", member.address) },

@@ -20,6 +20,31 @@ import { card, chip, empty, list, loading, pageHeader, pending, searchField, seg
 const POLL_PAUSE_MS = 10_000;
 const BROWSED_ROWS_MAX = 1000;
 
+/** The tables and views that Verdigris creates. Their prefixes are not reserved. */
+const BUILT_IN = new Set([
+  "bridge_breakers",
+  "bridge_gateways",
+  "bridge_regions",
+  "consul_checks",
+  "consul_imports",
+  "consul_services",
+  "discovery_checks",
+  "discovery_deregistrations",
+  "discovery_detail_exports",
+  "discovery_exports",
+  "discovery_instances",
+  "discovery_interests",
+  "discovery_kv",
+  "discovery_nodes",
+  "discovery_queries",
+  "discovery_remote_details",
+  "discovery_remote_services",
+  "discovery_services",
+  "verdigris_conflicts",
+  "verdigris_discarded_writes",
+  "verdigris_hosts",
+]);
+
 /** @type {import("./widgets.js").Column<TableColumn>[]} */
 const SCHEMA_COLUMNS = [
   { name: "Column", cell: (column) => strong("mono", column.name) },
@@ -63,6 +88,15 @@ export function DataView({ path: [page, name], session, draft, setDraft }) {
       span("name", text),
     );
   const shown = tables?.filter((table) => matches(filter, table.name));
+  const { own, builtIn } = Object.groupBy(shown ?? [], (table) => (BUILT_IN.has(table.name) ? "builtIn" : "own"));
+  /** @param {Table} table */
+  const tableLink = (table) =>
+    link(
+      href("data", "tables", table.name),
+      page === "tables" && table.name === name,
+      table.kind === "view" ? "view" : "table",
+      table.name,
+    );
   return div(
     "stack",
     pageHeader("Data", "This node's copy of the database"),
@@ -75,14 +109,9 @@ export function DataView({ path: [page, name], session, draft, setDraft }) {
         link(href("data", "discarded"), page === "discarded", "close", "Discarded writes"),
         strong("", "Tables"),
         searchField("Find a table", filter, setFilter),
-        shown?.map((table) =>
-          link(
-            href("data", "tables", table.name),
-            page === "tables" && table.name === name,
-            table.kind === "view" ? "view" : "table",
-            table.name,
-          ),
-        ),
+        own?.map(tableLink),
+        builtIn && strong("", "Built-in tables"),
+        builtIn?.map(tableLink),
         shown?.length === 0 &&
           span("muted small", filter ? "No table matches." : "There is no table that you can read."),
         !shown && (error ? span("critical small", error.message) : loading()),

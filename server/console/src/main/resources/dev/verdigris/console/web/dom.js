@@ -13,7 +13,7 @@ import { h } from "preact";
  * Returns a constructor whose first argument is the element's class or its attributes.
  * @template {keyof import("preact").JSX.IntrinsicElements} Name
  * @param {Name} name
- * @returns {(attributes: string | import("preact").JSX.IntrinsicElements[Name], ...children: Child[]) => Element}
+ * @returns {(attributes: string | import("preact").JSX.IntrinsicElements[Name] & { "data-label"?: string }, ...children: Child[]) => Element}
  */
 function tag(name) {
   return (attributes, ...children) =>
@@ -66,6 +66,7 @@ const ICONS = {
     "M12 3a2.5 2.5 0 1 0 0 5 2.5 2.5 0 0 0 0-5zM5 16a2.5 2.5 0 1 0 0 5 2.5 2.5 0 0 0 0-5zM19 16a2.5 2.5 0 1 0 0 5 2.5 2.5 0 0 0 0-5zM10.7 8 6.3 16M13.3 8l4.4 8M8 18.5h8",
   data: "M4 6c0-4 16-4 16 0S4 10 4 6v12c0 4 16 4 16 0V6M4 12c0 4 16 4 16 0",
   editor: "M5 7l5 5-5 5M13 17h6",
+  exit: "M10 4H5v16h5M10 12h11M17 8l4 4-4 4",
   expand: "M9 6l6 6-6 6",
   keys: "M8 11a4.5 4.5 0 1 0 0 9 4.5 4.5 0 0 0 0-9zM11.3 12.3 20 4M16 8l3 3",
   lock: "M5 11h14v10H5zM8 11V7a4 4 0 0 1 8 0v4",

@@ -1,12 +1,13 @@
 // Why this node returns or leaves out each instance of a service.
 
+import { answerCell } from "./answers.js";
 import { div, li, span, strong, ul } from "./dom.js";
 import { capitalize, dateTime, truncate } from "./format.js";
 import { usePolled } from "./hooks.js";
-import { badge, empty, list, pending } from "./widgets.js";
+import { empty, list, pending } from "./widgets.js";
 
 /** @typedef {{ observer: string, subject: string, result: string, since: number, detail: string }} Observation */
-/** @typedef {{ node: string, id: string, status: "passing" | "warning" | "critical", returned: boolean, unsupervised: boolean, reason: string, observations: Observation[] }} Explanation */
+/** @typedef {import("./answers.js").Answer & { node: string, id: string, observations: Observation[] }} Explanation */
 
 const POLL_PAUSE_MS = 1000;
 const DETAIL_CHARS_MAX = 120;
@@ -16,8 +17,7 @@ const COLUMNS = [
   {
     name: "Answer",
     sortKey: (each) => Number(each.returned),
-    cell: (each) =>
-      each.returned ? badge(each.unsupervised ? "warning" : "good", "Returned") : badge("critical", "Left out"),
+    cell: answerCell,
   },
   {
     name: "Instance",

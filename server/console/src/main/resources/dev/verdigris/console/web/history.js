@@ -2,6 +2,7 @@
 
 import { h } from "preact";
 import { useState } from "preact/hooks";
+import { fallbackName } from "./answers.js";
 import { a, button, div, icon, li, p, pre, span, ul } from "./dom.js";
 import { capitalize, count, dateTime, duration, plural } from "./format.js";
 import { href, usePolled } from "./hooks.js";
@@ -25,8 +26,11 @@ import { badge, card, empty, pending, usePage } from "./widgets.js";
  * @property {string} evidence
  * @property {number} count
  * @property {number} event
+ * @property {string} [between] what interrupted the final state of a flapping instance
+ * @property {boolean} [modified] whether a registration changed the address, port, tags or weights
  */
-/** @typedef {{ begins: number, now: number, next: number, entries: (Change | Gap)[] }} Page the newest entry is first */
+/** @typedef {{ time: number, description: string }} Request what a user did at this node */
+/** @typedef {{ begins: number, now: number, next: number, entries: (Change | Gap)[], requests?: Request[], more_requests?: boolean }} Page the newest entry is first */
 
 const POLL_PAUSE_MS = 3000;
 
@@ -60,34 +64,37 @@ export function changesCard({ data, error }) {
       null,
       error?.status === 404 ? empty("activity", "This node keeps no history") : pending(error),
     );
-  const scope = data.next
-    ? `The last ${count(data.entries.length)}; verdigris service history lists older ones`
-    : "To this node's answers";
+  const { entries, requests = [] } = data;
+  const scope =
+    data.next || data.more_requests
+      ? `The last ${count(entries.length + requests.length)}; verdigris service history lists older ones`
+      : "This node's answers, and the requests that it received";
   return card(
     "Recent changes",
     error ? badge("warning", "Not current") : span("muted small", scope),
-    data.entries.length > 0
-      ? h(Changes, { entries: data.entries })
+    entries.length + requests.length > 0
+      ? h(Changes, { entries, requests })
       : empty("check", "No changes", data.begins > 0 && `The history begins at ${dateTime(data.begins)}.`),
   );
 }
 
-/** @param {{ entries: Page["entries"] }} props */
-function Changes({ entries }) {
+/** @param {{ entries: Page["entries"], requests: Request[] }} props */
+function Changes({ entries, requests }) {
   const events = Map.groupBy(
     entries.filter((each) => each.change !== "gap"),
     (each) => each.event,
   );
   /** @param {Change} change */
   const peersOf = (change) => events.get(change.event) ?? [];
-  const [shown, pager] = usePage(
-    entries.filter(
-      (each) => each.change === "gap" || peersOf(each).length <= SEPARATE_MAX || peersOf(each).at(-1) === each,
-    ),
+  const listed = entries.filter(
+    (each) => each.change === "gap" || peersOf(each).length <= SEPARATE_MAX || peersOf(each).at(-1) === each,
   );
-  /** @param {Change | Gap} entry */
+  const [shown, pager] = usePage([...listed, ...requests].sort((x, y) => y.time - x.time));
+  /** @param {Change | Gap | Request} entry */
   const item = (entry) => {
-    const label = badge(TONES[entry.change], capitalize(entry.change));
+    if ("description" in entry)
+      return li("", badge("neutral", "Request"), p("", entry.description), span("muted", dateTime(entry.time)));
+    const label = labelOf(entry);
     const time = span("muted", dateTime(entry.change === "gap" ? entry.since : entry.time));
     if (entry.change === "gap")
       return li("", label, p("", `For ${duration(entry.time - entry.since)}, ${entry.reason}`), time);
@@ -97,6 +104,15 @@ function Changes({ entries }) {
       : li("", label, describe(entry), time);
   };
   return div("", ul("problems changes", shown.map(item)), pager);
+}
+
+/** @param {Change | Gap} entry */
+function labelOf(entry) {
+  if (entry.change === "in" || entry.change === "entered") {
+    const doubt = fallbackName(entry.evidence) ?? (entry.modified && "Modified");
+    if (doubt) return badge("warning", doubt);
+  }
+  return badge(TONES[entry.change], capitalize(entry.change));
 }
 
 /** @param {{ changes: Change[] }} props */
@@ -120,7 +136,7 @@ function MassEvent({ changes }) {
 }
 
 /** @param {Change} change */
-function describe({ service, id, node, reason, detail, since, after, count: changes }) {
+function describe({ service, id, node, reason, detail, between, since, after, count: changes }) {
   const summary =
     changes > 1 && `${plural(changes, "change")} since ${dateTime(since)}, and then ${after.replace("_", " ")}: `;
   return div(
@@ -130,5 +146,6 @@ function describe({ service, id, node, reason, detail, since, after, count: chan
     summary,
     reason,
     detail && pre("output", detail),
+    between && p("muted", `In between: ${between}`),
   );
 }

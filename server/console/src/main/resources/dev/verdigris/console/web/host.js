@@ -2,20 +2,21 @@
 
 import { h } from "preact";
 import { useMemo } from "preact/hooks";
-import { TONES, usePeers } from "./cluster.js";
+import { useCatalog } from "./catalog.js";
+import { TONES, sinceText, usePeers } from "./cluster.js";
 import { div } from "./dom.js";
 import { capitalize, count, display, literal, parsePairs, plural } from "./format.js";
 import { changesCard, useHistory } from "./history.js";
 import { releaseOf } from "./node-names.js";
 import { existingRows, useQuery } from "./rows.js";
-import { Catalog, useCatalog } from "./services.js";
+import { Catalog } from "./services.js";
 import { chip, empty, pageHeader, pending, stat } from "./widgets.js";
 
 /** @param {{ name: string, status: import("./status.js").StatusHistory }} props `name` must not change */
 export function HostView({ name, status }) {
   const sql = `SELECT actor, address, datacenter, meta FROM discovery_nodes WHERE name = ${literal(name)}`;
   const node = useQuery(useMemo(() => ({ sql, isLive: true, rowsMax: 2 }), [sql]));
-  const { instances, checks, error, isLoaded } = useCatalog({ node: name });
+  const { instances, checks, warning, error, isLoaded } = useCatalog({ node: name });
   const history = useHistory({ node: name });
   const peers = usePeers();
   const [row] = existingRows(node.result);
@@ -26,7 +27,8 @@ export function HostView({ name, status }) {
   const [actor, address, datacenter, meta = ""] = row.values.map(display);
   /** @param {{ actor_id: string } | undefined} member */
   const isOwner = (member) => member?.actor_id.replaceAll("-", "") === actor;
-  const state = isOwner(status.data) ? "alive" : peers.data?.members.find(isOwner)?.state;
+  const peer = peers.data?.members.find(isOwner);
+  const state = isOwner(status.data) ? "alive" : peer?.state;
   const failing = instances.filter((each) => each.status !== "passing").length;
   const pairs = parsePairs(meta).filter(([key]) => !key.startsWith("verdigris-"));
   return div(
@@ -40,7 +42,12 @@ export function HostView({ name, status }) {
       "stats",
       actor
         ? [
-            stat("State", capitalize(state ?? "unknown"), "As this node sees it", state && TONES[state]),
+            stat(
+              "State",
+              capitalize(state ?? "unknown"),
+              (peer && sinceText(peer)) || "As this node sees it",
+              state && TONES[state],
+            ),
             stat("Release", releaseOf(meta), "Of Verdigris"),
           ]
         : stat("State", "External", "No agent runs on it"),
@@ -51,6 +58,7 @@ export function HostView({ name, status }) {
         failing > 0 ? "critical" : "neutral",
       ),
     ),
+    warning,
     h(Catalog, { title: "Services", instances, checks }),
     changesCard(history),
   );

@@ -99,10 +99,17 @@ function Console({ session, signOut }) {
       ),
       div(
         "toolbar",
-        span({ class: "mono muted", title: "The node that serves this page" }, location.host),
+
         span({ title: "The health of this node, not of the services" }, health),
         h(ThemeButton, {}),
-        token.get() && [span("", session.user), chip(session.role), button({ onClick: signOut }, "Sign out")],
+        token.get() && [
+          span({ class: "user", title: session.user }, session.user),
+          chip(session.role),
+          button(
+            { class: "plain", "aria-label": "Sign out", title: `Sign out ${session.user}`, onClick: signOut },
+            icon("exit"),
+          ),
+        ],
       ),
     ),
     main(

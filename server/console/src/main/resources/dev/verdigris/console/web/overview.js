@@ -1,11 +1,12 @@
 // The first view of a node with service discovery: what needs attention.
 
-import { TONES, problems, usePeers } from "./cluster.js";
+import { keyOf, useCatalog } from "./catalog.js";
+import { TONES, problems, sinceText, usePeers } from "./cluster.js";
 import { div, span } from "./dom.js";
 import { capitalize, count, plural } from "./format.js";
 import { changesCard, useHistory } from "./history.js";
 import { hostLink, useNodeNames } from "./node-names.js";
-import { INSTANCE_COLUMNS, keyOf, useCatalog } from "./services.js";
+import { INSTANCE_COLUMNS } from "./services.js";
 import { healthOf } from "./status.js";
 import { badge, card, compareText, list, liveBadge, pageHeader, pending, stat } from "./widgets.js";
 
@@ -13,12 +14,13 @@ import { badge, card, compareText, list, liveBadge, pageHeader, pending, stat } 
 const HOST_COLUMNS = [
   { name: "State", cell: ({ state }) => badge(TONES[state], capitalize(state)) },
   { name: "Node", cell: (each) => (each.name ? hostLink(each.name) : each.actor_id) },
-  { name: "Address", kind: "wide", cell: (each) => span("mono", each.address) },
+  { name: "Address", cell: (each) => span("mono", each.address) },
+  { name: "Last change", kind: "wide", cell: sinceText },
 ];
 
 /** @param {{ status: import("./status.js").StatusHistory }} props */
 export function Overview({ status: { data: status } }) {
-  const { instances, error, isLoaded } = useCatalog({ onlyFailing: true });
+  const { instances, warning, error, isLoaded } = useCatalog({ onlyFailing: true });
   const peers = usePeers();
   const nameOf = useNodeNames();
   const history = useHistory({});
@@ -59,6 +61,7 @@ export function Overview({ status: { data: status } }) {
           status.problems.length > 0 ? healthOf(status)[0] : "neutral",
         ),
     ),
+    warning,
     problems(status?.problems ?? [], []),
     (hosts.length > 0 || (!peers.data && !!peers.error)) &&
       card(

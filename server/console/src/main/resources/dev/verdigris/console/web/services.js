@@ -1,21 +1,20 @@
-// The services view: two live queries on the catalog and the instances of SQL services, joined here.
+// The services view, and the lists of instances and checks.
 
 import { h } from "preact";
-import { useMemo, useState } from "preact/hooks";
+import { useState } from "preact/hooks";
+import { answerCell, severityOf } from "./answers.js";
+import { RANKS, failingFirst, keyOf, useCatalog } from "./catalog.js";
 import { a, button, code, div, icon, li, nav, pre, span, strong, ul } from "./dom.js";
 import { Explanations } from "./explanations.js";
-import { capitalize, count, dateTime, display, literal, matches, parsePairs, plural } from "./format.js";
+import { capitalize, count, dateTime, matches, parsePairs, plural } from "./format.js";
 import { changesCard, useHistory } from "./history.js";
 import { href } from "./hooks.js";
 import { hostLink } from "./node-names.js";
-import { existingRows, useQuery } from "./rows.js";
-import { useSqlInstances } from "./sql-instances.js";
 import { Timeline } from "./timeline.js";
 import {
   badge,
   card,
   chip,
-  compareText,
   empty,
   list,
   liveBadge,
@@ -26,30 +25,12 @@ import {
   stat,
 } from "./widgets.js";
 
-/** @typedef {"passing" | "warning" | "critical"} Health */
+/** @typedef {import("./answers.js").Health} Health */
 /** @typedef {"instances" | "checks" | "why"} Tab */
-/** @typedef {{ node: string, id: string, name: string, instance: string, type: string, status: Health, output: string, changedAt: number }} Check */
-/** @typedef {{ service: string, node: string, id: string, address: string, tags: string[], meta: string, datacenter: string, query?: string, status: Health, checks: Check[] }} Instance */
+/** @typedef {import("./catalog.js").Check} Check */
+/** @typedef {import("./catalog.js").Instance} Instance */
 
-const ROWS_MAX = 200_000;
 const SERVICES_SHOWN_MAX = 200;
-
-/** The last column is whether the instance is unreachable, which alone makes it critical without a critical check. */
-const INSTANCES = {
-  sql: `SELECT service, node, id, address, port, tags, datacenter, status, meta,
-  status = 'critical' AND NOT EXISTS (
-    SELECT 1 FROM discovery_checks c
-    WHERE c.node = i.node AND c.service_id IN (i.id, '') AND c.status NOT IN ('passing', 'warning')
-  ) AS is_unreachable
-FROM discovery_instances i`,
-  isLive: true,
-  rowsMax: ROWS_MAX,
-};
-const CHECKS = {
-  sql: "SELECT node, id, name, service_id, type, status, iif(type = 'maintenance', notes, output), changed_at FROM discovery_checks",
-  isLive: true,
-  rowsMax: ROWS_MAX,
-};
 
 /** @type {[Tab, string][]} */
 const LISTS = [
@@ -58,7 +39,6 @@ const LISTS = [
 ];
 
 const TONES = /** @type {const} */ ({ critical: "critical", warning: "warning", passing: "good" });
-const RANKS = { critical: 0, warning: 1, passing: 2 };
 
 /** @param {{ status: Health }} item */
 const statusBadge = ({ status }) => badge(TONES[status], capitalize(status));
@@ -77,7 +57,12 @@ function outputBlock(text) {
 
 /** @type {import("./widgets.js").Column<Instance>[]} */
 export const INSTANCE_COLUMNS = [
-  { name: "Status", sortKey: (each) => RANKS[each.status], cell: statusBadge },
+  {
+    name: "Answer",
+    help: "Whether lookups at this node return the instance",
+    sortKey: (each) => RANKS[each.status],
+    cell: (each) => answerCell(each.answer),
+  },
   {
     name: "Instance",
     sortKey: (each) => each.id,
@@ -90,7 +75,11 @@ export const INSTANCE_COLUMNS = [
   },
   { name: "Address", sortKey: (each) => each.address, cell: (each) => span("mono", each.address) },
   { name: "Tags and metadata", cell: (each) => div("inline wrap", labelsOf(each).map(chip)) },
-  { name: "Checks", kind: "wide", cell: ({ checks, query }) => h(InstanceChecks, { checks, query }) },
+  {
+    name: "Reason and checks",
+    kind: "wide",
+    cell: ({ answer, checks, query }) => [div("", capitalize(answer.reason)), h(InstanceChecks, { checks, query })],
+  },
 ];
 
 /** @type {import("./widgets.js").Column<Check>[]} */
@@ -114,26 +103,6 @@ const CHECK_COLUMNS = [
   },
   { name: "Output", kind: "wide", cell: (each) => outputBlock(each.output) },
 ];
-
-/**
- * Follows the catalog, or the part of it that is on one node or is failing.
- * @param {{ node?: string, onlyFailing?: boolean }} part
- */
-export function useCatalog({ node, onlyFailing }) {
-  const where = node ? ` WHERE node = ${literal(node)}` : onlyFailing ? " WHERE status <> 'passing'" : "";
-  const instanceRows = useQuery(useMemo(() => ({ ...INSTANCES, sql: INSTANCES.sql + where }), [where]));
-  const checkRows = useQuery(useMemo(() => ({ ...CHECKS, sql: CHECKS.sql + where }), [where]));
-  const sql = useSqlInstances({ node, onlyFailing });
-  return {
-    ...useMemo(
-      () => join(instanceRows.result, checkRows.result, sql.instances),
-      [instanceRows.result, checkRows.result, sql.instances],
-    ),
-    warning: sql.warning,
-    error: instanceRows.error ?? checkRows.error,
-    isLoaded: !!instanceRows.result && !!checkRows.result && sql.isLoaded,
-  };
-}
 
 /** @param {{ service: string }} props the selected service, or an empty string for all */
 export function ServicesView({ service }) {
@@ -180,7 +149,7 @@ export function ServicesView({ service }) {
     );
   const selected = service ? (services.get(service) ?? []) : instances;
   return div(
-    "stack",
+    service ? "stack one-service" : "stack",
     header,
     warning,
     div(
@@ -292,7 +261,7 @@ export function Catalog({ title, service = "", instances, checks }) {
       h(Explanations, {
         key: service,
         service,
-        isShown: (each) => hasStatus(each) && matches(filter, each.node, each.id),
+        isShown: (each) => hasStatus({ status: severityOf(each) }) && matches(filter, each.node, each.id),
       }),
   );
 }
@@ -325,127 +294,4 @@ function InstanceChecks({ checks, query }) {
         `${count(passing)} passing`,
       ),
   );
-}
-
-/**
- * @param {import("./rows.js").Result | undefined} instanceRows
- * @param {import("./rows.js").Result | undefined} checkRows
- * @param {import("./sql-instances.js").SqlInstance[]} sqlInstances
- */
-function join(instanceRows, checkRows, sqlInstances) {
-  const rows = existingRows(instanceRows).map((row) => row.values.map(display));
-  /** @type {Check[]} */
-  const checks = existingRows(checkRows).map((row) => {
-    const [node = "", id = "", name, instance = "", type = "", status, output = "", changedAt] =
-      row.values.map(display);
-    return {
-      node,
-      id,
-      name: name || id,
-      instance,
-      type,
-      status: toHealth(status),
-      output,
-      changedAt: Number(changedAt),
-    };
-  });
-  for (const [, node = "", instance = ""] of rows.filter((row) => row.at(-1) === "1")) {
-    const output = "The node is down, or no peer reaches the instance. Its checks show their last results.";
-    checks.push({
-      node,
-      id: `_reachability:${instance}`,
-      name: "Reachability",
-      instance,
-      type: "gossip",
-      status: "critical",
-      output,
-      changedAt: 0,
-    });
-  }
-  for (const each of sqlInstances) checks.push(...derivedChecks(each));
-  checks.sort(failingFirst);
-  const byOwner = Map.groupBy(checks, (check) => keyOf(check.node, check.instance));
-  /** @type {(node: string, id: string) => Check[]} */
-  const checksOf = (node, id) =>
-    [...(byOwner.get(keyOf(node, "")) ?? []), ...(byOwner.get(keyOf(node, id)) ?? [])].sort(failingFirst);
-  /** @type {Instance[]} */
-  const instances = rows.map(
-    ([service = "", node = "", id = "", host = "", port, tags = "", datacenter = "", status, meta = ""]) => ({
-      service,
-      node,
-      id,
-      address: hostAndPort(host, Number(port)),
-      tags: parseTags(tags),
-      meta,
-      datacenter,
-      status: toHealth(status),
-      checks: checksOf(node, id),
-    }),
-  );
-  const registered = new Set(sqlInstances.length > 0 ? instances.map((each) => keyOf(each.node, each.id)) : []);
-  // The poll may be older than the registration that has replaced a row.
-  for (const each of sqlInstances.filter(({ node, id }) => !registered.has(keyOf(node, id)))) {
-    instances.push({
-      ...each,
-      address: hostAndPort(each.address, each.port),
-      meta: JSON.stringify(each.meta),
-      status: toHealth(each.status),
-      checks: checksOf(each.node, each.id),
-    });
-  }
-  instances.sort(
-    (a, b) => RANKS[a.status] - RANKS[b.status] || compareText(a.service, b.service) || failingFirst(a, b),
-  );
-  return { instances, checks };
-}
-
-/**
- * Returns the failing checks that the node derives for an instance, and that no table has.
- * @param {import("./sql-instances.js").SqlInstance} instance
- * @returns {Check[]}
- */
-function derivedChecks({ node, id, checks }) {
-  const names = new Map([
-    ["serfHealth", "Reachability"],
-    [`_reachability:${id}`, "Reachability"],
-    [`_row_status:${id}`, "Row status"],
-  ]);
-  return checks
-    .filter((check) => check.status !== "passing" && names.has(check.id))
-    .map((check) => ({
-      node,
-      id: `${check.id} ${id}`,
-      name: names.get(check.id) ?? "",
-      instance: id,
-      type: check.type || "gossip",
-      status: toHealth(check.status),
-      output: check.output,
-      changedAt: 0,
-    }));
-}
-
-/** @type {(host: string, port: number) => string} */
-const hostAndPort = (host, port) => (port === 0 ? host : `${host.includes(":") ? `[${host}]` : host}:${port}`);
-
-/** @type {(a: Check | Instance, b: Check | Instance) => number} */
-const failingFirst = (a, b) =>
-  RANKS[a.status] - RANKS[b.status] || compareText(a.id, b.id) || compareText(a.node, b.node);
-
-/** @type {(node: string, id: string) => string} */
-export const keyOf = (node, id) => JSON.stringify([node, id]);
-
-/** @type {(status: string | undefined) => Health} */
-const toHealth = (status) => (status === "passing" || status === "warning" ? status : "critical");
-
-/**
- * Users can write the catalog with SQL, so the text may be anything.
- * @param {string} json
- * @returns {string[]}
- */
-function parseTags(json) {
-  try {
-    return [JSON.parse(json)].flat().filter((tag) => typeof tag === "string");
-  } catch {
-    return [];
-  }
 }

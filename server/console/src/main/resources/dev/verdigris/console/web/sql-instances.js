@@ -1,6 +1,7 @@
 // The instances that the node derives from `discovery.sql_services`. No table has them, so they are polled.
 
 import { useMemo } from "preact/hooks";
+import { span } from "./dom.js";
 import { capitalize, count } from "./format.js";
 import { usePolled } from "./hooks.js";
 import { notice } from "./widgets.js";
@@ -28,9 +29,12 @@ export function useSqlInstances({ node, onlyFailing }) {
 
 /** @param {Listing} listing */
 function warningOf({ instances, total, error }) {
-  if (error) return notice("warning", `Instances from queries may be missing. ${capitalize(error)}.`);
+  if (error) return notice("warning", span("", `Instances from queries may be missing. ${capitalize(error)}.`));
   return (
     total > instances.length &&
-    notice("warning", `Only ${count(instances.length)} of the ${count(total)} instances from queries are shown.`)
+    notice(
+      "warning",
+      span("", `Only ${count(instances.length)} of the ${count(total)} instances from queries are shown.`),
+    )
   );
 }

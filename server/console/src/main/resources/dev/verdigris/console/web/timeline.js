@@ -2,7 +2,7 @@
 
 import { useState } from "preact/hooks";
 import { div, li, span, strong, ul } from "./dom.js";
-import { dateTime, duration } from "./format.js";
+import { capitalize, dateTime, duration } from "./format.js";
 import { card, compareText, segmented, usePage } from "./widgets.js";
 
 /** @typedef {import("./history.js").Change} Change */
@@ -22,7 +22,7 @@ const PERIODS = [
 const NAMES = {
   returned: "Returned",
   left_out: "Left out",
-  fallback: "Fallback",
+  fallback: "Last known or fails open",
   flapping: "Flapping",
   unknown: "No record",
   absent: "Absent",
@@ -31,7 +31,7 @@ const NAMES = {
 /** @param {{ datacenter: string, node: string, id: string }} instance */
 const keyOf = ({ datacenter, node, id }) => JSON.stringify([id, node, datacenter]);
 
-/** @param {{ page: import("./history.js").Page, instances: import("./services.js").Instance[] }} props */
+/** @param {{ page: import("./history.js").Page, instances: import("./catalog.js").Instance[] }} props */
 export function Timeline({ page: { entries, begins, now, next }, instances }) {
   const [hours, setHours] = useState("24");
   const start = Math.max(now - Number(hours) * HOUR_MS, next ? (entries.at(-1)?.time ?? 0) : begins || now);
@@ -49,15 +49,19 @@ export function Timeline({ page: { entries, begins, now, next }, instances }) {
   /** @param {number} ms */
   const percent = (ms) => `${(100 * ms) / Math.max(1, now - start)}%`;
   const bars = shown.map(([key, { id, node, datacenter }]) => {
-    const status = current.get(key)?.status;
     const own = entries.filter(
       (each) => each.change === "gap" || (each.id === id && each.node === node && each.datacenter === datacenter),
     );
-    const segments = segmentsOf(own, status ? (status === "critical" ? "left_out" : "returned") : "absent", now)
+    const segments = segmentsOf(own, presentKind(current.get(key)?.answer), now)
       .map((each) => ({ ...each, from: Math.max(each.from, start) }))
       .filter((each) => each.to > each.from && each.kind !== "absent");
     const outMs = segments.reduce((sum, each) => sum + (each.kind === "left_out" ? each.to - each.from : 0), 0);
     const hasFlapped = segments.some((each) => each.kind === "flapping");
+    const totals = [
+      outMs > 0 && `${duration(outMs)} out`,
+      hasFlapped && "flapped",
+      segments.some((each) => each.kind === "fallback") && "unconfirmed",
+    ];
     return li(
       { key },
       span({ class: "name", title: `${id} on ${node} in ${datacenter}` }, strong("", id), span("muted", ` ${node}`)),
@@ -71,7 +75,7 @@ export function Timeline({ page: { entries, begins, now, next }, instances }) {
           }),
         ),
       ),
-      span("small muted number", hasFlapped ? "Flapped" : outMs > 0 ? `${duration(outMs)} out` : "No outage"),
+      span("small muted number", capitalize(totals.filter(Boolean).join(", ")) || "No outage"),
     );
   });
   const legend = Object.entries(NAMES).map(
@@ -91,6 +95,16 @@ export function Timeline({ page: { entries, begins, now, next }, instances }) {
     ),
     pager,
   );
+}
+
+/**
+ * @param {import("./answers.js").Answer | undefined} answer
+ * @returns {Kind}
+ */
+function presentKind(answer) {
+  if (!answer) return "absent";
+  if (!answer.returned) return "left_out";
+  return answer.evidence === "current" ? "returned" : "fallback";
 }
 
 /**
@@ -117,7 +131,12 @@ function segmentsOf(entries, present, now) {
         to,
         reason: `${entry.reason}\n${entry.detail}`,
       });
-      segments.push({ kind: "flapping", from: entry.since, to: entry.time, reason: `${entry.count} changes` });
+      segments.push({
+        kind: "flapping",
+        from: entry.since,
+        to: entry.time,
+        reason: `${entry.count} changes\n${entry.between ?? ""}`,
+      });
       kind = entry.before;
     }
     to = entry.since;

@@ -254,19 +254,22 @@ function List({ columns, rows, keyOf, filter }) {
       isSortable ? button({ onClick: () => setOrder({ name, sign }) }, name) : name,
     );
   };
+  const tracks = columns.map(({ kind }) => (kind === "wide" ? "minmax(26%, 1fr)" : "auto"));
+  // A name with one or two figures fits any screen. The rows of other lists become cards on a narrow one.
+  const isCompact = columns.length <= 3 && columns[0]?.kind === "wide";
   return div(
     "",
     div(
-      "scroll",
+      "list-frame",
       table(
-        "list",
+        { class: isCompact ? "list" : "list stackable", style: { gridTemplateColumns: tracks.join(" ") } },
         thead("", tr("", columns.map(heading))),
         tbody(
           "",
           shown.map((row) =>
             tr(
               { key: keyOf(row) },
-              columns.map((column) => td(column.kind ?? "", column.cell(row))),
+              columns.map((column) => td({ class: column.kind, "data-label": column.name }, column.cell(row))),
             ),
           ),
         ),
