@@ -14,10 +14,12 @@ import dev.verdigris.crr.tables.TableSql;
 import dev.verdigris.crr.types.DiscardedWrite.Cause;
 import dev.verdigris.crr.types.SqlValues;
 import dev.verdigris.model.CausalContext;
+import dev.verdigris.model.Change;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.SqlValue;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.sqlite.Statement;
+import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -98,6 +100,28 @@ public final class DiscardDetector {
           null,
           side(SqlValue.NULL, before.site(), before.version()),
           null);
+    }
+  }
+
+  /// Lists the rows that another node had deleted although the winning version found them when it dropped
+  /// their table. They return if a copy replaces the table, which a later version may do.
+  ///
+  /// @param deletions the changes with which the version empties the table, before they are merged
+  public void beforeDrop(ReplicatedTable table, List<Change> deletions) {
+    for (Change deletion : deletions) {
+      ClockRow clock = ClockRow.find(sql, table, deletion.key());
+      if (clock != null
+          && !clock.isAlive()
+          && clock.site() != site
+          && clock.causalLength() >= deletion.causalLength()) {
+        add(
+            Cause.REVIVED,
+            table,
+            deletion.key(),
+            null,
+            side(SqlValue.NULL, clock.site(), clock.version()),
+            null);
+      }
     }
   }
 

@@ -2,6 +2,7 @@ package dev.verdigris.crr.merge;
 
 import dev.verdigris.crr.discards.DiscardDetector;
 import dev.verdigris.crr.references.Deletions;
+import dev.verdigris.crr.tables.DropMarks;
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.crr.tables.Sites;
@@ -27,7 +28,7 @@ public final class Merger {
   private final Tables tables;
   private final Sites sites;
   private final Deletions deletions;
-  private final TableDrops drops = new TableDrops();
+  private final TableDrops drops;
   private final Map<String, TableRows> rowsByTable = new HashMap<>();
   // The table and column of each change in the current version. The arrays are reused.
   private TableRows[] tableOf = new TableRows[RETAINED_CAPACITY];
@@ -38,6 +39,7 @@ public final class Merger {
     this.tables = tables;
     this.sites = sites;
     this.deletions = deletions;
+    drops = new TableDrops(() -> new DropMarks(sql, tables).tables());
   }
 
   /// Clears the per-table caches. Must be called after a schema change.
@@ -128,6 +130,10 @@ public final class Merger {
       int until = endOfTable(from, changes.size());
       ReplicatedTable table = tableOf[from].table();
       if (table.isPresent() && drops.contains(table)) {
+        if (discards != null && !drops.isRepeated(table)) {
+          discards.beforeDrop(table, changes.subList(from, until));
+        }
+
         tableOf[from] = new TableRows(sql, sites, table); // runs no actions of local tables
         Runnable merge = () -> mergeTable(site, version, changes, from, until, discards, changed);
         sql.withoutTriggers(() -> sql.withoutForeignKeys(merge));

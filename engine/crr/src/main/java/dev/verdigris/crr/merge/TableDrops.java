@@ -8,6 +8,7 @@ import dev.verdigris.model.SqlValue;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /// Finds the tables that one remote version drops.
 ///
@@ -20,7 +21,15 @@ public final class TableDrops {
 
   private final Set<PackedKey> schemaRows = new HashSet<>();
 
-  TableDrops() {}
+  private final Supplier<Set<String>> droppedTables;
+
+  /// The tables that were dropped before this version; read only if it changes the schema.
+  private Set<String> droppedEarlier = Set.of();
+
+  /// @param droppedTables reads the identities of the tables whose drop is stored
+  TableDrops(Supplier<Set<String>> droppedTables) {
+    this.droppedTables = droppedTables;
+  }
 
   void clear() {
     schemaRows.clear();
@@ -29,8 +38,16 @@ public final class TableDrops {
   /// Examines a change of the version.
   void add(Change change) {
     if (change.table().equals(SCHEMA_TABLE)) {
+      if (schemaRows.isEmpty()) {
+        droppedEarlier = droppedTables.get();
+      }
       schemaRows.add(change.key());
     }
+  }
+
+  /// Returns whether another version has also dropped a table that this one [drops][#contains].
+  boolean isRepeated(ReplicatedTable table) {
+    return droppedEarlier.contains(table.identity());
   }
 
   boolean contains(ReplicatedTable table) {

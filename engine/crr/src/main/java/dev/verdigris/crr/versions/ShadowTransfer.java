@@ -4,6 +4,8 @@ import dev.verdigris.crr.tables.ClockRow;
 import dev.verdigris.crr.tables.DropMarks;
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.HiddenRows;
+import dev.verdigris.crr.tables.KeyBinder;
+import dev.verdigris.crr.tables.Keys;
 import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.crr.tables.TableSql;
@@ -44,6 +46,9 @@ public final class ShadowTransfer {
 
   private static final int CHUNK_BYTES = 256 * 1024;
 
+  /// A cell of a visible row.
+  public record Cell(ReplicatedTable table, PackedKey key, int column) {}
+
   private final EngineSql sql;
   private final Tables tables;
   private final BiPredicate<String, List<SqlValue>> isErased;
@@ -51,6 +56,9 @@ public final class ShadowTransfer {
   private long chunkBytes;
   private long version = 1;
   private long nextSeq;
+
+  /// Whether the current version must be later than the others.
+  private boolean isLatest;
 
   private ShadowTransfer(
       EngineSql sql, Tables tables, BiPredicate<String, List<SqlValue>> isErased) {
@@ -62,15 +70,20 @@ public final class ShadowTransfer {
   /// Saves the changes. Must be called before the engine's tables are dropped.
   ///
   /// @param isErased selects the rows to omit, by table name and key
+  /// @param latest the cells that must remain later than the values in shadow storage
   public static void save(
-      EngineSql sql, Tables tables, BiPredicate<String, List<SqlValue>> isErased) {
+      EngineSql sql,
+      Tables tables,
+      List<Cell> latest,
+      BiPredicate<String, List<SqlValue>> isErased) {
     sql.connection()
         .exec(
             "CREATE TABLE "
                 + TABLE
-                + "(version INTEGER, first_seq INTEGER, last_seq INTEGER, changes BLOB,"
-                + " PRIMARY KEY (version, last_seq))");
+                + "(version INTEGER, first_seq INTEGER, last_seq INTEGER, changes BLOB, is_latest"
+                + " INTEGER, PRIMARY KEY (version, last_seq))");
     var transfer = new ShadowTransfer(sql, tables, isErased);
+    transfer.saveLatest(latest);
     var drops = new DropMarks(sql, tables);
     Set<String> dropped = drops.tables();
     for (ReplicatedTable table : tables.all()) {
@@ -83,6 +96,33 @@ public final class ShadowTransfer {
       transfer.saveParked(parked);
       transfer.finishVersion();
     }
+  }
+
+  /// These cells are merged first, so that their rows never lose a value in between.
+  private void saveLatest(List<Cell> cells) {
+    isLatest = true;
+    for (Cell cell : cells) {
+      ReplicatedTable table = cell.table();
+      if (!isErased.test(table.name(), Keys.values(cell.key()))) {
+        Statement row =
+            KeyBinder.bind(sql.get(new TableSql(table).selectRowAndClock()), cell.key());
+        if (row.step()) {
+          SqlValue value = SqlValues.read(row, ClockRow.COLUMNS + cell.column());
+          addRow(
+              List.of(
+                  change(
+                      table.identity(),
+                      cell.key(),
+                      table.columnIdentity(cell.column()),
+                      value,
+                      COLUMN_VERSION,
+                      1)));
+        }
+        row.reset();
+      }
+    }
+    finishVersion();
+    isLatest = false;
   }
 
   private void saveShadowValues(ReplicatedTable table, DropMarks drops) {
@@ -201,11 +241,12 @@ public final class ShadowTransfer {
 
   private void saveChunk() {
     if (!chunk.isEmpty()) {
-      sql.get("INSERT INTO " + TABLE + " VALUES (?1, ?2, ?3, ?4)")
+      sql.get("INSERT INTO " + TABLE + " VALUES (?1, ?2, ?3, ?4, ?5)")
           .bindLong(1, version)
           .bindLong(2, chunk.getFirst().seq().value())
           .bindLong(3, chunk.getLast().seq().value())
           .bindBlob(4, ChangesetCodec.encode(chunk))
+          .bindLong(5, isLatest ? 1 : 0)
           .run();
       chunk.clear();
       chunkBytes = 0;
@@ -227,7 +268,7 @@ public final class ShadowTransfer {
   public static long replay(
       EngineSql sql, Tables tables, ActorId author, Timestamp time, Consumer<Changeset.Full> sink) {
     String query =
-        "SELECT version, first_seq, last_seq, (SELECT max(last_seq) FROM %1$s WHERE version = t.version), changes FROM %1$s t WHERE rowid = ?1"
+        "SELECT version, first_seq, last_seq, (SELECT max(last_seq) FROM %1$s WHERE version = t.version), changes, is_latest FROM %1$s t WHERE rowid = ?1"
             .formatted(TABLE);
     long chunks = sql.queryLong("SELECT count(*) FROM " + TABLE);
     var checksum = new CRC32C();
@@ -249,7 +290,7 @@ public final class ShadowTransfer {
             .toList(),
         SeqRange.of(row.columnLong(1), row.columnLong(2)),
         new Seq(row.columnLong(3)),
-        time);
+        new Timestamp(time.ntp64() + row.columnLong(5)));
   }
 
   /// A visible row has the causal length 1 after the reset, unless its table derives it from the time.

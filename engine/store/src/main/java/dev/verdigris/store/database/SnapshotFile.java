@@ -1,6 +1,7 @@
 package dev.verdigris.store.database;
 
 import dev.verdigris.crr.HiddenSchemaReader;
+import dev.verdigris.crr.conflicts.ReplacingWrites;
 import dev.verdigris.crr.tables.ClockRow;
 import dev.verdigris.crr.tables.DatabaseFormat;
 import dev.verdigris.crr.tables.EngineSql;
@@ -280,8 +281,13 @@ public final class SnapshotFile {
   private static void dropMetadata(
       EngineSql sql, Tables tables, Map<String, Predicate<List<SqlValue>>> erased) {
     ViewFunctions.register(sql.connection());
+    var winners = new ArrayList<ShadowTransfer.Cell>();
+    ReplacingWrites.forEach(
+        sql,
+        tables,
+        (table, key, column) -> winners.add(new ShadowTransfer.Cell(table, key, column)));
     ShadowTransfer.save(
-        sql, tables, (table, key) -> erased.getOrDefault(table, _ -> false).test(key));
+        sql, tables, winners, (table, key) -> erased.getOrDefault(table, _ -> false).test(key));
     if (!erased.isEmpty()) {
       sql.connection().exec("PRAGMA secure_delete = ON");
     }

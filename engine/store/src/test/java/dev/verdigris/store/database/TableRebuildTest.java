@@ -93,6 +93,55 @@ class TableRebuildTest {
   }
 
   @Test
+  void rowThatAReplacementRevivesIsRecorded() {
+    assertRevivalIsRecorded(a, b, List.of(rebuild(SAME_COLUMNS, "id + 10, name, n FROM t")));
+  }
+
+  @Test
+  void revivalIsRecordedIfEachStatementIsATransaction() {
+    assertRevivalIsRecorded(
+        b, a, rebuild(SAME_COLUMNS, "* FROM t").stream().skip(1).map(List::of).toList());
+  }
+
+  @Test
+  void revivalIsRecordedIfTheTableWasRenamedFirst() {
+    assertRevivalIsRecorded(
+        a,
+        b,
+        Stream.of(
+                "ALTER TABLE t RENAME TO old",
+                CREATE,
+                "INSERT INTO t SELECT * FROM old",
+                "DROP TABLE old")
+            .map(List::of)
+            .toList());
+  }
+
+  private static void assertRevivalIsRecorded(
+      Replica migrating, Replica deleting, List<List<String>> transactions) {
+    migrating.apply(run(deleting, "DELETE FROM t WHERE id = 1"));
+    run(deleting, "DELETE FROM t WHERE id = 2");
+
+    transactions.forEach(each -> deleting.apply(run(migrating, each.toArray(String[]::new))));
+
+    assertThat(text(deleting, "SELECT n FROM t ORDER BY n")).isEqualTo("2 3");
+    assertThat(text(deleting, "SELECT cause, key FROM verdigris_discarded_writes"))
+        .isEqualTo("revived,2");
+  }
+
+  @Test
+  void concurrentDropsReviveNothing() {
+    Replica observer = group.open();
+    group.syncAll();
+    var drops = new ArrayList<>(run(a, "DROP TABLE t"));
+    drops.addAll(run(b, "DROP TABLE t"));
+
+    observer.apply(drops);
+
+    assertOnAll(DISCARDS, "");
+  }
+
+  @Test
   void onlyChangedCellsAreSent() {
     String[] statements =
         rebuild(SAME_COLUMNS, "id, ifnull(name, 'c'), n FROM t WHERE id > 1")

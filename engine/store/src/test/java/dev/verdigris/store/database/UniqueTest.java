@@ -327,6 +327,33 @@ class UniqueTest {
   }
 
   @Test
+  void newClusterFromBackupKeepsTheWinnersOfPendingReplacements(@TempDir Path directory)
+      throws IOException {
+    run(
+        a,
+        "CREATE TABLE t(id INTEGER PRIMARY KEY, x TEXT UNIQUE, y TEXT, z TEXT, UNIQUE (y, z) ON"
+            + " CONFLICT REPLACE)");
+    syncAll();
+    Replica observer = group.open();
+    run(a, "INSERT INTO t VALUES (1, 'p', 'a', 'a'), (4, 'q', 'b', 'b'), (5, 'x', 'c', 'c')");
+    run(b, "INSERT INTO t VALUES (2, 'r', 'a', 'a'), (3, 's', 'b', 'b'), (6, 'x', 'd', 'd')");
+    sendMissing(a, observer);
+    sendMissing(b, observer);
+    assertThat(text(observer, "SELECT count(*) FROM verdigris_conflicts")).isEqualTo("3");
+    Path backup = Files.write(directory.resolve("backup.db"), observer.image());
+
+    SnapshotFile.resetForNewCluster(backup, () -> false);
+
+    try (Replica restored =
+        Replica.open(ReplicaConfig.file(backup, new ActorId(7, 7)), new HybridClock(() -> 0))) {
+      for (String query : List.of("SELECT * FROM t ORDER BY id", CONFLICTS)) {
+        assertThat(text(restored, query)).isEqualTo(text(observer, query));
+      }
+      assertThat(Checker.check(restored.connection(), CheckProgress.NONE).findings()).isEmpty();
+    }
+  }
+
+  @Test
   void integrityCheckFindsUnlistedConflicts() {
     createPersonTable();
     run(a, "INSERT INTO person VALUES (1, 'ida@x', 'ida', 1)");
