@@ -433,12 +433,17 @@
     - await: [{id: 1}, {id: 2}]
       expect: {node: $a}
 
-- name: empty node is read only if no listed node can be ready
+- name: empty node is not read even if it is the only one
   steps:
     - connect: {nodes: [$down, $empty]}
     - query: SELECT id FROM $table
       expect: {error: not_caught_up, status: 503}
-    - connect: {nodes: [$empty]}
+    - connect: {nodes: [$empty], timeout: 1}
+    - query: SELECT id FROM $table
+      expect: {error: unavailable, status: 503}
+    - live: SELECT id FROM $table WHERE $unique
+      expect: {error: unavailable, status: 503}
+    - connect: {nodes: [$cut_off]}
     - query: SELECT id FROM $table
       expect: {rows: []}
 

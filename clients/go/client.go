@@ -122,6 +122,7 @@ func (c *Client) query(ctx context.Context, statement Statement, yield func(Row,
 	}
 	response, failure := c.read(ctx, c.queries, call{
 		path:        "/v1/queries",
+		query:       url.Values{"require_joined": {"true"}},
 		timeout:     c.config.Timeout,
 		body:        body,
 		afterWrites: true,

@@ -144,7 +144,7 @@ func (s *subscription) run(ctx context.Context) error {
 	silence := heartbeatsMissedMax * heartbeat
 	s.subscribe = call{
 		path:  "/v1/subscriptions",
-		query: url.Values{"heartbeat": {seconds(heartbeat)}, "batches": {"true"}},
+		query: url.Values{"heartbeat": {seconds(heartbeat)}, "batches": {"true"}, "require_joined": {"true"}},
 		// The wait for earlier writes must end before the node counts as silent.
 		timeout:     silence - heartbeat,
 		body:        body,

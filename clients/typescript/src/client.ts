@@ -163,6 +163,7 @@ export class Client {
         const timeout = seconds(options.timeoutMs ?? this.#timeoutMs);
         const exchange = await this.#cluster.read({
             path: "/v1/queries",
+            query: { require_joined: "true" },
             timeout,
             body: JSON.stringify(encodeStatement([sql, params])),
             afterWrites: true,

@@ -134,7 +134,11 @@ export class LiveResult<R = Row> implements AsyncIterable<LiveEvent<R>> {
         const timeout = (HEARTBEATS_MISSED_MAX - 1) * this.#heartbeat;
         return {
             path: "/v1/subscriptions",
-            query: { heartbeat: this.#heartbeat, batches: "true" },
+            query: {
+                heartbeat: this.#heartbeat,
+                batches: "true",
+                require_joined: "true",
+            },
             timeout,
             hasHeartbeats: true,
             body: this.#body,

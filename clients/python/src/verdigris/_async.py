@@ -133,6 +133,7 @@ class AsyncClient:
     ) -> AsyncGenerator[Iterator[Row], None]:
         """Yields no rows once a node has accepted the query, and then the rows of each read."""
         call = self._call("/v1/queries", encode_statement((sql, params)), timeout)
+        call = replace(call, query={"require_joined": "true"})
         node, response = await self._cluster.read(call)
         decoder = RowDecoder(node)
         async with aclosing(response), aclosing(self._cluster.chunks(node, response)) as chunks:

@@ -126,7 +126,7 @@ class AsyncLiveResult:
     def __init__(self, cluster: Cluster, sql: str, params: Params, heartbeat: int) -> None:
         self._subscribe = Call(
             "/v1/subscriptions",
-            {"heartbeat": heartbeat, "batches": "true"},
+            {"heartbeat": heartbeat, "batches": "true", "require_joined": "true"},
             json.dumps(encode_statement((sql, params))),
             _HEARTBEATS_MISSED_MAX * heartbeat,
             # The wait for earlier writes must end before the node counts as silent.

@@ -22,6 +22,9 @@ import tools.jackson.core.JacksonException;
 ///
 /// This class is thread-safe.
 public final class Session {
+  /// Makes a node reject a read while it has only part of the cluster's data.
+  static final String REQUIRE_JOINED = "&require_joined=true";
+
   private static final String FORMAT = "&errors=structured&values=lossless";
   private static final String POSITION_HEADER = "verdigris-position";
 
@@ -185,7 +188,7 @@ public final class Session {
     long seconds =
         VerdigrisClient.wholeSeconds(
             Objects.requireNonNullElse(timeout, TransactionOptions.DEFAULT.timeout()));
-    String parameters = requiresReady ? "&require_ready=true" : "";
+    String parameters = requiresReady ? "&require_ready=true" : REQUIRE_JOINED;
     byte[] body = Json.statement(statement);
     Rows rows =
         shared.queries.run(
@@ -226,7 +229,7 @@ public final class Session {
   public Subscription subscribe(Statement query, StreamOptions options) {
     Parameters.requireValues(query);
     return new Subscription(
-        query, options, stream(options), FORMAT + "&batches=true", afterWrites());
+        query, options, stream(options), FORMAT + "&batches=true", REQUIRE_JOINED + afterWrites());
   }
 
   /// Like [VerdigrisClient#updates], with this session's choice of node.

@@ -126,7 +126,8 @@ public final class Subscription implements Iterable<LiveEvent>, AutoCloseable {
 
   private @Nullable LiveEvent read() {
     while (true) {
-      EventStream stream = connection.awaitOpen(next -> open(next, format));
+      EventStream stream =
+          connection.awaitOpen(next -> open(next, format + Session.REQUIRE_JOINED));
       if (stream == null) {
         return null;
       }

@@ -119,7 +119,7 @@ class SubscriptionTest {
         .hasSize(2)
         .last()
         .asString()
-        .startsWith("/v1/subscriptions&skip_rows=false&from=8 \"SELECT");
+        .startsWith("/v1/subscriptions&require_joined=true&skip_rows=false&from=8 \"SELECT");
   }
 
   @Test

@@ -49,6 +49,11 @@ public record HealthStatus(
       return true;
     }
 
+    /// Returns whether the node is catching up with a database that never has. Must not block.
+    default boolean isJoining() {
+      return false;
+    }
+
     /// Returns whether the node is ready and its components can serve clients. Must not block.
     default boolean isServing() {
       return isReady();

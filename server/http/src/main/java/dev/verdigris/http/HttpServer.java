@@ -67,7 +67,7 @@ public final class HttpServer implements AutoCloseable {
       HealthStatus.Source healthSource,
       ClientObserver listener)
       throws IOException {
-    var waits = new ReplicationWaits(positions);
+    var waits = new ReplicationWaits(positions, healthSource);
     HttpLimits limits = config.limits();
     var exchanges =
         new ExchangeRegistry(

@@ -156,6 +156,7 @@ final class QueryHandler implements Route.InlineHandler {
           ErrorCode.NOT_CAUGHT_UP,
           "not_caught_up: the node has not caught up with its peers since it started");
     }
+    waits.checkJoined(options);
     exchange.head().requireJson();
     return new Query(StatementReader.readOne(exchange.body(), memory, format.isLossless()), format);
   }

@@ -15,14 +15,16 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 
-/// Implements the request options `after` and `replicas`. Thread-safe.
+/// Implements the request options `after`, `replicas` and `require_joined`. Thread-safe.
 ///
 /// A waiting request gives up its route's permit, so that it cannot starve those that do not wait.
 final class ReplicationWaits {
   private final Positions positions;
+  private final HealthStatus.Source health;
   private volatile boolean isStopping;
 
-  ReplicationWaits(Positions positions) {
+  ReplicationWaits(Positions positions, HealthStatus.Source health) {
+    this.health = health;
     this.positions = positions;
   }
 
@@ -54,6 +56,16 @@ final class ReplicationWaits {
       return text == null ? 0 : Positions.parseReplicas(text);
     } catch (IllegalArgumentException malformed) {
       throw QueryString.invalid(String.valueOf(malformed.getMessage()));
+    }
+  }
+
+  /// Rejects a read that must not see the partial data of a joining node, with a code that clients retry.
+  void checkJoined(QueryString options) {
+    if (options.flag("require_joined") && health.isJoining()) {
+      throw HttpStatusException.json(
+          ErrorCode.UNAVAILABLE,
+          "not_caught_up: the node has a new or restored database, and is still waiting for the"
+              + " data of its peers; retry later");
     }
   }
 

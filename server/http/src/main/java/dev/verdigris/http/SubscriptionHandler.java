@@ -239,6 +239,7 @@ final class SubscriptionHandler {
     RowFormat format = RowFormat.of(new QueryString(exchange.head().uri()));
     String lastEventId = lastEventId(exchange);
     boolean inBatches = wantsBatches(exchange);
+    waits.checkJoined(new QueryString(exchange.head().uri()));
     Deadline deadline = waits.deadline(exchange);
     waits.awaitAfter(exchange, permit, deadline);
     if (!streamPermits.tryAcquire()) {

@@ -5,6 +5,7 @@ import dev.verdigris.http.HealthStatus;
 import dev.verdigris.node.runtime.NodeContext;
 import dev.verdigris.node.runtime.PeerBehind;
 import dev.verdigris.node.runtime.ProtocolSample;
+import dev.verdigris.node.status.CatchUpStatus;
 import dev.verdigris.node.status.LocalView.Requirement;
 import dev.verdigris.node.status.NodeProblem;
 import dev.verdigris.sync.PeerLag;
@@ -40,6 +41,12 @@ record NodeHealthProvider(ComponentContext context) implements HealthStatus.Sour
   @Override
   public boolean isReady() {
     return context.node().view().meets(Requirement.ONCE_COMPLETE);
+  }
+
+  @Override
+  public boolean isJoining() {
+    CatchUpStatus catchUp = context.node().catchUp();
+    return !catchUp.isReady() && !catchUp.hasEverCaughtUp();
   }
 
   @Override
