@@ -65,4 +65,9 @@ record MembershipView(Swim swim, RemovalTracker removals, CatchUpTracker catchUp
             || swim.members().stream()
                 .anyMatch(member -> !removals.isRemoved(member.identity().actor())));
   }
+
+  /// Returns whether an actor is not a live member, and is not expected to become one again.
+  boolean hasDeparted(ActorId actor) {
+    return !mayReturn(actor) && peers().stream().noneMatch(peer -> peer.actor().equals(actor));
+  }
 }

@@ -375,6 +375,7 @@ public final class NodeStateMachine {
       case TimerKey.Swim swimKey -> {
         if (swimKey instanceof TimerKey.ProbeNext) {
           catchUp.tick();
+          provisional.checkHolders(membership::hasDeparted, now);
           clocks.checkLocalClock(out);
         }
         swim.timerFired(swimKey, now, out);

@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Tracks the versions that may be stored without their effect. Confined to the event loop.
@@ -22,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 /// keeps one set, of such changesets and of all their [Dependencies]. The versions in the set are
 /// *provisional* until every one of them is stored. See `docs/design/sync.md#provisional-versions`.
 public final class ProvisionalVersions {
+  /// How long the versions of a holder that cannot return get to arrive, for example from its next actor.
+  static final Duration DEPARTED_HOLDER_WAIT = Duration.ofSeconds(10);
+
   /// A version that no peer has offered for this long may be lost with its writer. The set is then
   /// [stranded][StrandedVersions], so that it does not hold back the versions of later syncs.
   private final Duration unavailableAfter;
@@ -164,7 +168,8 @@ public final class ProvisionalVersions {
   }
 
   private void awaitStatesOf(Set<ActorId> holders) {
-    holders.forEach(holder -> unlisted.put(holder, null));
+    // A wait that has begun continues, or peers could prolong it for ever by naming the holder.
+    holders.forEach(holder -> unlisted.putIfAbsent(holder, null));
     unlisted.remove(self);
   }
 
@@ -184,6 +189,19 @@ public final class ProvisionalVersions {
       strandIfStalled(state, now);
     }
     onVersionsChanged();
+  }
+
+  /// Stops waiting for the states of holders if none of them can send one any more.
+  public void checkHolders(Predicate<ActorId> hasDeparted, Moment now) {
+    boolean areOverdue =
+        !unlisted.isEmpty()
+            && unlisted.values().stream()
+                .allMatch(
+                    since ->
+                        since != null && now.since(since).compareTo(DEPARTED_HOLDER_WAIT) >= 0);
+    if (areOverdue && unlisted.keySet().stream().allMatch(hasDeparted)) {
+      strandAwaited();
+    }
   }
 
   private boolean isUnavailable(Moment since, Moment now) {

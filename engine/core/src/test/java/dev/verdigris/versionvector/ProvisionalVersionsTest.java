@@ -192,6 +192,21 @@ class ProvisionalVersionsTest {
     assertThat(provisional.state()).isEqualTo(ProvisionalState.NONE);
   }
 
+  @Test
+  void departedHolderIsAwaitedOnlyBrieflyEvenIfPeersKeepNamingIt() {
+    provisional.onSyncBegun(B, state(3, 0), false);
+    hearFrom(A, state(0, 0), Duration.ZERO);
+    provisional.adopt(A, new ProvisionalState(Dependencies.onAllOf(B), Dependencies.NONE));
+    Moment later = now.plus(ProvisionalVersions.DEPARTED_HOLDER_WAIT);
+
+    provisional.checkHolders(_ -> true, now);
+    provisional.checkHolders(_ -> false, later);
+    assertThat(provisional.isWaiting()).isTrue();
+
+    provisional.checkHolders(_ -> true, later);
+    assertThat(provisional.state().stranded()).isEqualTo(Dependencies.onAllOf(B));
+  }
+
   private void strand() {
     syncWithoutTheLastVersionOfB();
     hearFrom(A, state(3, 1), Duration.ofDays(1));
