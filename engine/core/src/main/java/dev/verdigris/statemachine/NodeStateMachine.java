@@ -574,7 +574,11 @@ public final class NodeStateMachine {
     isLeaving = true;
     syncClient.leave(out);
     syncServer.leave();
-    waits.acknowledgeWritesOf(swim.neighbors(), out);
+    // Dialing a member that is down, such as one from the last run, would delay the stop.
+    if (!syncClient.completedAt().isEmpty()) {
+      waits.acknowledgeWritesOf(
+          swim.neighbors().stream().filter(peer -> !peer.suspected()).toList(), out);
+    }
     swim.leave(now, out);
   }
 
