@@ -2,11 +2,9 @@ package dev.verdigris.position;
 
 import dev.verdigris.fork.ForkDetector;
 import dev.verdigris.model.ActorId;
-import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.Epoch;
 import dev.verdigris.model.Position;
-import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.VersionRange;
 import dev.verdigris.versionvector.ProvisionalVersions;
 import dev.verdigris.versionvector.VersionVectorView;
@@ -32,14 +30,12 @@ record AppliedPositions(
     if (first == 0 || provisional.intersects(actor, first, last)) {
       return false;
     }
-    RangeSet contested = forks.contested(actor);
-    ActorVersions stored = versions.get(actor);
-    if (!contested.intersects(first, last)) {
-      return stored.contains(new Changeset.Cleared(actor, VersionRange.of(first, last)));
+    if (!versions.get(actor).contains(new Changeset.Cleared(actor, VersionRange.of(first, last)))) {
+      return false; // If they are contested, no member that this node knows may have them to
+      // reissue.
     }
-    return barriers.hasPassed(actor)
-        && !provisional.isWaiting() // for the reissued versions
-        && stored.completeVersions().containsAll(RangeSet.of(first, last).minus(contested));
+    return !forks.contested(actor).intersects(first, last)
+        || barriers.hasPassed(actor) && !provisional.isWaiting(); // for the reissued versions
   }
 
   /// Returns the last stored position of each of an actor's epochs, if it is applied.

@@ -26,6 +26,10 @@ final class RecoveryBarriers {
 
   private static final class Barrier {
     private final long contested;
+
+    /// How many contested versions were stored. Further ones may come from a member that has not been asked.
+    private final long stored;
+
     private final Set<ActorId> reported = new TreeSet<>();
     private final SortedMap<ActorId, Long> needed = new TreeMap<>();
 
@@ -35,7 +39,8 @@ final class RecoveryBarriers {
     private boolean isWanted;
     private boolean hasPassed;
 
-    private Barrier(long contested) {
+    private Barrier(long contested, long stored) {
+      this.stored = stored;
       this.contested = contested;
     }
   }
@@ -59,9 +64,11 @@ final class RecoveryBarriers {
   /// Returns whether the fork is recovered on this node. If not, the next [#tick] works towards that.
   boolean hasPassed(ActorId forked) {
     long contested = forks.contested(forked).count();
+    long stored =
+        forks.contested(forked).intersect(versions.get(forked).completeVersions()).count();
     Barrier barrier = barriers.get(forked);
-    if (barrier == null || barrier.contested != contested) {
-      barrier = new Barrier(contested);
+    if (barrier == null || barrier.contested != contested || barrier.stored != stored) {
+      barrier = new Barrier(contested, stored);
       barriers.put(forked, barrier);
     }
     barrier.isWanted = !barrier.hasPassed;

@@ -78,6 +78,7 @@ class PositionWaitsTest {
   void contestedPositionNeedsEverythingThatTheMembersHaveAfterTheirRecovery() {
     learn(new Epoch(WRITER, EPOCH, 1, 1));
     learn(new Epoch(WRITER, EPOCH + 1, 1, 1));
+    storeAndReissue(1);
     waits.begin(1, new WaitGoal.Applied(List.of(new Position(WRITER, EPOCH + 1, 1))), effects::add);
     tick();
     assertThat(sent()).hasSize(2).allMatch(body -> body instanceof ProgressBody.RecoveryRequest);
@@ -91,6 +92,27 @@ class PositionWaitsTest {
 
     store(reissuer, 1, RangeSet.EMPTY);
     tick();
+    assertThat(ended()).containsExactly(new Effect.WaitEnded(1, true, 0));
+  }
+
+  @Test
+  void recoveryDoesNotCoverAContestedVersionThatArrivesLater() {
+    learn(new Epoch(WRITER, EPOCH, 1, 2));
+    learn(new Epoch(WRITER, EPOCH + 1, 1, 2));
+    storeAndReissue(1);
+    for (int version = 1; version <= 2; version++) {
+      waits.begin(
+          version,
+          new WaitGoal.Applied(List.of(new Position(WRITER, EPOCH, version))),
+          effects::add);
+    }
+    tick();
+    receive(1, new ProgressBody.RecoveryReport(WRITER, 2, new TreeMap<>()));
+    receive(2, new ProgressBody.RecoveryReport(WRITER, 2, new TreeMap<>()));
+    tick();
+
+    store(WRITER, 2, RangeSet.EMPTY);
+
     assertThat(ended()).containsExactly(new Effect.WaitEnded(1, true, 0));
   }
 
@@ -208,6 +230,7 @@ class PositionWaitsTest {
     IntStream.rangeClosed(3, 1_000).forEach(i -> members.add(identity(i)));
     learn(new Epoch(WRITER, EPOCH, 1, 1));
     learn(new Epoch(WRITER, EPOCH + 1, 1, 1));
+    storeAndReissue(1);
     waits.begin(1, new WaitGoal.Applied(List.of(new Position(WRITER, EPOCH + 1, 1))), effects::add);
 
     tick();
@@ -249,6 +272,14 @@ class PositionWaitsTest {
     versions.update(actor, new ActorVersions(new DbVersion(head), gaps, new TreeMap<>()));
     provisional.onVersionsChanged();
     waits.flush(effects::add);
+  }
+
+  private void storeAndReissue(long head) {
+    store(WRITER, head, RangeSet.EMPTY);
+    forks.onVersionsChanged(WRITER, Moment.START);
+    Moment due = Moment.START.plus(Duration.ofHours(1));
+    forks.flush(due, _ -> {});
+    forks.onReissued(true, due);
   }
 
   private void learn(Epoch epoch) {
