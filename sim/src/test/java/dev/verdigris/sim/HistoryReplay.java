@@ -97,7 +97,10 @@ final class HistoryReplay {
   private static void checkEntry(Changes entry, List<InstanceChange> covered) {
     assertThat(entry.sinceMillis()).isEqualTo(covered.getFirst().atMillis());
     assertThat(entry.last().atMillis()).isEqualTo(covered.getLast().atMillis());
-    String stated = withoutNumbers(entry.toJson().toString());
+    String stated =
+        withoutNumbers(
+            String.join(
+                "\n", entry.last().reason(), entry.last().detail(), entry.describeInterruptions()));
     long outageMillis = 0;
     for (int i = 0; i < covered.size() - 1; i++) {
       InstanceChange each = covered.get(i);

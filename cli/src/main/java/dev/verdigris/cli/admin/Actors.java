@@ -1,11 +1,11 @@
 package dev.verdigris.cli.admin;
 
 import dev.verdigris.admin.BasicCommand;
+import dev.verdigris.admin.NodeNameReply;
 import dev.verdigris.cli.support.CommandFailedException;
 import dev.verdigris.cli.support.Target;
 import dev.verdigris.client.AdminClient;
 import dev.verdigris.model.ActorId;
-import java.util.Map;
 
 /// Resolves a command's argument that is an actor ID or a node name.
 final class Actors {
@@ -21,10 +21,9 @@ final class Actors {
 
   private static ActorId named(String name, Target target) {
     try (AdminClient admin = target.admin()) {
-      for (Object each : BasicCommand.NODE_NAMES.send(admin)) {
-        if (each instanceof Map<?, ?> node
-            && name.equalsIgnoreCase(String.valueOf(node.get("name")))) {
-          return ActorId.parse(String.valueOf(node.get("id")));
+      for (NodeNameReply node : BasicCommand.NODE_NAMES.fetch(admin, NodeNameReply::fromJson)) {
+        if (name.equalsIgnoreCase(node.name())) {
+          return ActorId.parse(node.actorId());
         }
       }
     }

@@ -1,14 +1,15 @@
 package dev.verdigris.cli.admin;
 
-import dev.verdigris.admin.JsonFields;
 import dev.verdigris.bridge.BridgeRequest;
+import dev.verdigris.bridge.GatewayReply;
+import dev.verdigris.bridge.HeldChangeReply;
 import dev.verdigris.cli.output.PrettyJson;
 import dev.verdigris.cli.support.CommandGroup;
 import dev.verdigris.cli.support.ListColumn;
 import dev.verdigris.cli.support.ListFormat;
 import dev.verdigris.json.JsonTrees;
+import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -27,15 +28,27 @@ public final class BridgeCommand extends CommandGroup {
       printLine(PrettyJson.of(status));
       return;
     }
-    Map<String, @Nullable Object> all = JsonFields.entries(status);
-    String reason = "".equals(all.get("reason")) ? "" : " (" + all.get("reason") + ")";
-    printLine("Gateway of the region " + all.get("region") + ": " + all.get("state") + reason);
-    print(all.get("regions"), List.of("region", "status", "rtt_ms"));
-    print(all.get("bridges"), List.of("name", "direction", "status", "rows", "held", "reason"));
-  }
-
-  private void print(@Nullable Object rows, List<String> columns) {
-    printTable(columns, rows, row -> columns.stream().<@Nullable Object>map(row::get).toList());
+    GatewayReply gateway = GatewayReply.fromJson(status);
+    String reason = gateway.reason().isEmpty() ? "" : " (" + gateway.reason() + ")";
+    printLine("Gateway of the region " + gateway.region() + ": " + gateway.state() + reason);
+    printRows(
+        List.of("region", "status", "rtt_ms"),
+        gateway.regions().stream()
+            .map(
+                each ->
+                    Arrays.<@Nullable Object>asList(each.name(), each.status(), each.rttMillis())));
+    printRows(
+        List.of("name", "direction", "status", "rows", "held", "reason"),
+        gateway.bridges().stream()
+            .map(
+                each ->
+                    Arrays.<@Nullable Object>asList(
+                        each.name(),
+                        each.direction(),
+                        each.status(),
+                        each.rows(),
+                        each.held(),
+                        each.reason())));
   }
 
   @Command(name = "held", description = "List the changes that a bridge holds back.")
@@ -44,7 +57,12 @@ public final class BridgeCommand extends CommandGroup {
       @Mixin ListFormat format) {
     List<@Nullable Object> changes = ask(new BridgeRequest("held", name));
     if (format.isTable()) {
-      printList(ListColumn.fields("change", "row"), changes, "the bridge holds no change back");
+      printList(
+          List.of(
+              new ListColumn<>("change", HeldChangeReply::change),
+              new ListColumn<>("row", HeldChangeReply::row)),
+          changes.stream().map(HeldChangeReply::fromJson).toList(),
+          "the bridge holds no change back");
     } else {
       changes.forEach(each -> printLine(JsonTrees.toText(each)));
     }

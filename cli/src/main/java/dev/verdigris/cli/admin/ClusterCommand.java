@@ -2,7 +2,9 @@ package dev.verdigris.cli.admin;
 
 import dev.verdigris.admin.AdminCommand;
 import dev.verdigris.admin.BasicCommand;
-import dev.verdigris.admin.JsonFields;
+import dev.verdigris.admin.LagReply;
+import dev.verdigris.admin.MemberReply;
+import dev.verdigris.admin.MembershipStateReply;
 import dev.verdigris.cli.support.CommandFailedException;
 import dev.verdigris.cli.support.CommandGroup;
 import dev.verdigris.cli.support.ListColumn;
@@ -10,7 +12,6 @@ import dev.verdigris.cli.support.ListFormat;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -31,16 +32,18 @@ public final class ClusterCommand extends CommandGroup {
   void members(@Mixin ListFormat format) {
     boolean hasMembers;
     if (format.isTable()) {
-      List<Map<?, ?>> members = byName(ask(BasicCommand.MEMBERS));
-      printTable(
+      List<MemberReply> members = fetch(BasicCommand.MEMBERS, MemberReply::fromJson);
+      printRows(
           List.of("name", "release", "address", "actor"),
-          members,
-          each ->
-              Arrays.<@Nullable Object>asList(
-                  JsonFields.text(each, "name"),
-                  JsonFields.text(each, "release"),
-                  JsonFields.at(each, "state", "addr"),
-                  each.get("id")));
+          members.stream()
+              .sorted(Comparator.comparing(each -> orEmpty(each.name())))
+              .map(
+                  each ->
+                      Arrays.<@Nullable Object>asList(
+                          orEmpty(each.name()),
+                          orEmpty(each.release()),
+                          each.state().address(),
+                          each.id())));
       hasMembers = !members.isEmpty();
     } else {
       hasMembers = send(BasicCommand.MEMBERS);
@@ -52,10 +55,8 @@ public final class ClusterCommand extends CommandGroup {
     }
   }
 
-  private static List<Map<?, ?>> byName(List<@Nullable Object> members) {
-    return JsonFields.objects(members).stream()
-        .sorted(Comparator.comparing(each -> JsonFields.text(each, "name")))
-        .toList();
+  private static String orEmpty(@Nullable String text) {
+    return text == null ? "" : text;
   }
 
   @Command(
@@ -66,13 +67,17 @@ public final class ClusterCommand extends CommandGroup {
       send(BasicCommand.MEMBERSHIP_STATES);
       return;
     }
-    printList(
+    List<ListColumn<MembershipStateReply>> columns =
         List.of(
-            ListColumn.at("name", "name"),
-            ListColumn.at("address", "id", "addr"),
-            ListColumn.at("state", "state"),
-            ListColumn.at("actor", "id", "id")),
-        byName(ask(BasicCommand.MEMBERSHIP_STATES)),
+            new ListColumn<>("name", MembershipStateReply::name),
+            new ListColumn<>("address", each -> each.identity().address()),
+            new ListColumn<>("state", MembershipStateReply::state),
+            new ListColumn<>("actor", each -> each.identity().actorId()));
+    printList(
+        columns,
+        fetch(BasicCommand.MEMBERSHIP_STATES, MembershipStateReply::fromJson).stream()
+            .sorted(Comparator.comparing(each -> orEmpty(each.name())))
+            .toList(),
         "this node knows no other node");
   }
 
@@ -83,14 +88,19 @@ public final class ClusterCommand extends CommandGroup {
             + " it."
       })
   void lag(@Mixin ListFormat format) {
-    List<ListColumn> columns =
+    List<ListColumn<LagReply>> columns =
         List.of(
-            new ListColumn("name", row -> row.containsKey("id") ? row.get("name") : "(this node)"),
-            ListColumn.at("address", "addr"),
-            ListColumn.at("versions", "versions"),
-            ListColumn.at("seconds", "seconds"),
-            ListColumn.at("reported_seconds_ago", "told_seconds_ago"));
-    sendAndPrintList(BasicCommand.CLUSTER_LAG, format, columns, "the node reports no lag");
+            new ListColumn<>(
+                "name", row -> row instanceof LagReply.OfPeer peer ? peer.name() : "(this node)"),
+            new ListColumn<>(
+                "address", row -> row instanceof LagReply.OfPeer peer ? peer.address() : null),
+            new ListColumn<>("versions", LagReply::knownVersions),
+            new ListColumn<>("seconds", LagReply::knownSeconds),
+            new ListColumn<>(
+                "reported_seconds_ago",
+                row -> row instanceof LagReply.OfPeer peer ? peer.reportAgeSeconds() : null));
+    sendAndPrintList(
+        BasicCommand.CLUSTER_LAG, LagReply::fromJson, format, columns, "the node reports no lag");
   }
 
   @Command(name = "rejoin", description = "Rejoin the cluster with a new membership identity.")

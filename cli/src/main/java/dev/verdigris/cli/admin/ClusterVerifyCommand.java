@@ -1,14 +1,14 @@
 package dev.verdigris.cli.admin;
 
-import dev.verdigris.admin.JsonFields;
 import dev.verdigris.admin.VerifyClusterRequest;
+import dev.verdigris.admin.VerifyProgress;
+import dev.verdigris.admin.VerifyReply;
 import dev.verdigris.cli.output.PrettyJson;
 import dev.verdigris.cli.output.StageProgress;
 import dev.verdigris.cli.support.CliCommand;
 import dev.verdigris.cli.support.CommandFailedException;
 import dev.verdigris.client.AdminClient;
 import java.util.ArrayList;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -47,17 +47,18 @@ final class ClusterVerifyCommand extends CliCommand implements Callable<Integer>
 
   @Override
   public Integer call() {
-    Map<?, ?> report = requestReport();
-    printLine(json ? PrettyJson.of(report) : String.join("\n", VerifyText.lines(report)));
-    return switch (String.valueOf(report.get("result"))) {
+    Object received = requestReport();
+    VerifyReply report = VerifyReply.fromJson(received);
+    printLine(json ? PrettyJson.of(received) : String.join("\n", VerifyText.lines(report)));
+    return switch (report.result()) {
       case "equal", "repaired" -> ExitCode.OK;
       case "different" -> EXIT_DIFFERENT;
       default -> EXIT_INCOMPLETE;
     };
   }
 
-  private Map<?, ?> requestReport() {
-    var reports = new ArrayList<Map<?, ?>>();
+  private Object requestReport() {
+    var reports = new ArrayList<Object>();
     try (var progress = new StageProgress(err());
         AdminClient admin = target().admin()) {
       new VerifyClusterRequest(table, repair, skipDown)
@@ -65,10 +66,11 @@ final class ClusterVerifyCommand extends CliCommand implements Callable<Integer>
               admin,
               _ -> {},
               reply -> {
-                if (JsonFields.at(reply, "progress") instanceof Map<?, ?> update) {
+                VerifyProgress update = VerifyProgress.fromJson(reply);
+                if (update != null) {
                   progress.update(VerifyText.progress(update), 0);
-                } else {
-                  reports.add(JsonFields.entries(reply));
+                } else if (reply != null) {
+                  reports.add(reply);
                 }
               });
     }

@@ -69,7 +69,7 @@ public final class MembersCommand extends CliCommand implements Runnable {
   @Override
   public void run() {
     List<HostReply> hosts =
-        ask(BasicCommand.HOSTS).stream().map(HostReply::fromJson).filter(this::matches).toList();
+        fetch(BasicCommand.HOSTS, HostReply::fromJson).stream().filter(this::matches).toList();
     if (json) {
       printLine(PrettyJson.of(hosts.stream().map(HostReply::toJson).toList()));
     } else if (hosts.isEmpty()) {

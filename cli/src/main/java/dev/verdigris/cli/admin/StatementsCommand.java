@@ -1,10 +1,12 @@
 package dev.verdigris.cli.admin;
 
-import dev.verdigris.admin.JsonFields;
+import dev.verdigris.admin.CancelReply;
+import dev.verdigris.admin.StatementReply;
 import dev.verdigris.admin.StatementsRequest;
 import dev.verdigris.cli.output.PrettyJson;
 import dev.verdigris.cli.support.CommandFailedException;
 import dev.verdigris.cli.support.CommandGroup;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -25,14 +27,29 @@ public final class StatementsCommand extends CommandGroup {
           "List the running and waiting statements of HTTP and PostgreSQL clients, live queries"
               + " and templates, oldest first.")
   void list(@Option(names = "--json", description = "Print the list as JSON.") boolean json) {
-    Object statements = ask(new StatementsRequest.ListAll()).getFirst();
+    var request = new StatementsRequest.ListAll();
     if (json) {
-      printLine(PrettyJson.of(statements));
-    } else if (JsonFields.objects(statements).isEmpty()) {
+      printLine(PrettyJson.of(ask(request).getFirst()));
+      return;
+    }
+    List<StatementReply> statements = fetch(request, StatementReply::fromJson);
+    if (statements.isEmpty()) {
       printLine("No statements are running.");
     } else {
-      printTable(
-          COLUMNS, statements, each -> COLUMNS.stream().<@Nullable Object>map(each::get).toList());
+      printRows(
+          COLUMNS,
+          statements.stream()
+              .map(
+                  each ->
+                      Arrays.<@Nullable Object>asList(
+                          each.id(),
+                          each.state(),
+                          each.source(),
+                          each.user(),
+                          each.client(),
+                          each.elapsedMillis(),
+                          each.memoryBytes(),
+                          each.sql())));
     }
   }
 
@@ -40,7 +57,7 @@ public final class StatementsCommand extends CommandGroup {
   void cancel(
       @Parameters(paramLabel = "ID", description = "The ID that `statements list` shows.")
           long id) {
-    if (!JsonFields.flag(ask(new StatementsRequest.Cancel(id)).getFirst(), "canceled")) {
+    if (!fetch(new StatementsRequest.Cancel(id), CancelReply::fromJson).getFirst().isCanceled()) {
       throw new CommandFailedException(
           "no statement has the ID "
               + id

@@ -2,9 +2,11 @@ package dev.verdigris.cli.admin;
 
 import dev.verdigris.admin.AdminCommand;
 import dev.verdigris.admin.BasicCommand;
+import dev.verdigris.admin.LiveQueryReply;
 import dev.verdigris.cli.support.CommandGroup;
 import dev.verdigris.cli.support.ListColumn;
 import dev.verdigris.cli.support.ListFormat;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -19,8 +21,15 @@ public final class SubsCommand extends CommandGroup {
   void list(@Mixin ListFormat format) {
     sendAndPrintList(
         BasicCommand.LIST_LIVE_QUERIES,
+        LiveQueryReply::fromJson,
         format,
-        ListColumn.fields("hash", "rows", "followers", "strategy", "ms_per_sec_cost", "sql"),
+        List.of(
+            new ListColumn<>("hash", LiveQueryReply::hash),
+            new ListColumn<>("rows", LiveQueryReply::rows),
+            new ListColumn<>("followers", LiveQueryReply::subscribers),
+            new ListColumn<>("strategy", LiveQueryReply::strategy),
+            new ListColumn<>("ms_per_sec_cost", LiveQueryReply::costMillisPerSecond),
+            new ListColumn<>("sql", LiveQueryReply::sql)),
         "the node has no live query");
   }
 

@@ -2,6 +2,7 @@ package dev.verdigris.cli.admin;
 
 import dev.verdigris.admin.AdminCommand;
 import dev.verdigris.admin.BasicCommand;
+import dev.verdigris.admin.LagReply;
 import dev.verdigris.cli.support.CommandGroup;
 import dev.verdigris.cli.support.ListColumn;
 import dev.verdigris.cli.support.ListFormat;
@@ -31,14 +32,16 @@ public final class SyncCommand extends CommandGroup {
         "Show how many known versions the node is missing and for how long, in total and per actor."
       })
   void lag(@Mixin ListFormat format) {
-    List<ListColumn> columns =
+    List<ListColumn<LagReply>> columns =
         List.of(
-            new ListColumn(
-                "name", row -> row.containsKey("actor_id") ? row.get("name") : "(total)"),
-            ListColumn.at("actor", "actor_id"),
-            ListColumn.at("versions", "versions"),
-            ListColumn.at("seconds", "seconds"));
-    sendAndPrintList(BasicCommand.SYNC_LAG, format, columns, "the node reports no lag");
+            new ListColumn<>(
+                "name", row -> row instanceof LagReply.OfActor actor ? actor.name() : "(total)"),
+            new ListColumn<>(
+                "actor", row -> row instanceof LagReply.OfActor actor ? actor.actorId() : null),
+            new ListColumn<>("versions", LagReply::knownVersions),
+            new ListColumn<>("seconds", LagReply::knownSeconds));
+    sendAndPrintList(
+        BasicCommand.SYNC_LAG, LagReply::fromJson, format, columns, "the node reports no lag");
   }
 
   @Command(

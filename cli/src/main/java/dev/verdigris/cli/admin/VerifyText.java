@@ -2,55 +2,53 @@ package dev.verdigris.cli.admin;
 
 import static dev.verdigris.admin.JsonFields.number;
 
-import dev.verdigris.admin.JsonFields;
+import dev.verdigris.admin.VerifyProgress;
+import dev.verdigris.admin.VerifyReply;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
-/// Describes the JSON replies of `cluster verify` for a terminal.
+/// Describes the replies of `cluster verify` for a terminal.
 final class VerifyText {
   /// Further peers with the same status are only counted.
   private static final int LISTED_PEERS_MAX = 20;
 
   private VerifyText() {}
 
-  static String progress(Map<?, ?> update) {
+  static String progress(VerifyProgress update) {
     String peers =
-        update.get("peers_done") instanceof Long done && done > 0
-            ? done + " of " + update.get("peers") + " peers done; "
+        update.peersDone() > 0
+            ? update.peersDone() + " of " + update.peers() + " peers done; "
             : "";
     return printable(
         peers
             + "table %s (%d of %d), %s so far"
                 .formatted(
-                    update.get("table"),
-                    number(update, "tables_done") + 1,
-                    number(update, "tables"),
-                    count(number(update, "rows"), "row")));
+                    update.table(),
+                    update.tablesDone() + 1,
+                    update.tables(),
+                    count(update.rows(), "row")));
   }
 
-  static List<String> lines(Map<?, ?> report) {
+  static List<String> lines(VerifyReply report) {
     var lines = new ArrayList<String>();
-    List<Map<?, ?>> peers = JsonFields.objects(report.get("peers"));
-    List<Map<?, ?>> differences = JsonFields.objects(report.get("differences"));
+    List<VerifyReply.Peer> peers = report.peers();
+    List<VerifyReply.Difference> differences = report.differences();
     lines.addAll(peerLines(peers));
-    if (report.get("unreadable_tables") instanceof Map<?, ?> unreadable) {
-      unreadable.forEach(
-          (table, error) ->
-              lines.add("table " + table + ": cannot be read on this node: " + error));
-    }
+    report
+        .unreadableTables()
+        .forEach(
+            (table, error) ->
+                lines.add("table " + table + ": cannot be read on this node: " + error));
     differences.forEach(difference -> lines.add(difference(difference, report)));
-    long unlisted = number(report, "repaired") + number(report, "unrepaired") - differences.size();
+    long unlisted = report.repaired() + report.unrepaired() - differences.size();
     if (unlisted > 0) {
       lines.add("... and " + count(unlisted, "more difference"));
     }
     lines.add(summary(report));
-    if (report.get("schema_mismatch") instanceof String mismatch) {
+    String mismatch = report.schemaMismatch();
+    if (mismatch != null) {
       lines.add("Clients may see other rows here than on peers, because " + mismatch + ".");
     }
     long down = countPeers(report, "down");
@@ -73,17 +71,15 @@ final class VerifyText {
     return lines.stream().map(VerifyText::printable).toList();
   }
 
-  private static long countPeers(Map<?, ?> report, String status) {
-    return JsonFields.objects(report.get("peers")).stream()
-        .filter(peer -> status.equals(peer.get("status")))
-        .count();
+  private static long countPeers(VerifyReply report, String status) {
+    return report.peers().stream().filter(peer -> status.equals(peer.status())).count();
   }
 
-  private static List<String> peerLines(List<Map<?, ?>> peers) {
+  private static List<String> peerLines(List<VerifyReply.Peer> peers) {
     var lines = new ArrayList<String>();
     var counts = new TreeMap<String, Integer>();
-    for (Map<?, ?> peer : peers) {
-      if (counts.merge(String.valueOf(peer.get("status")), 1, Integer::sum) <= LISTED_PEERS_MAX) {
+    for (VerifyReply.Peer peer : peers) {
+      if (counts.merge(peer.status(), 1, Integer::sum) <= LISTED_PEERS_MAX) {
         lines.add(peer(peer));
       }
     }
@@ -98,59 +94,57 @@ final class VerifyText {
     return lines;
   }
 
-  private static String peer(Map<?, ?> peer) {
+  private static String peer(VerifyReply.Peer peer) {
     return "peer %s (%s): %s"
         .formatted(
             label(peer),
-            peer.get("actor_id"),
-            switch (String.valueOf(peer.get("status"))) {
-              case "compared" -> "compared, " + count(number(peer, "bytes"), "byte") + " exchanged";
-              case "unsupported", "down" -> "skipped: " + peer.get("detail");
-              default -> "not compared (" + peer.get("status") + "): " + peer.get("detail");
+            peer.actorId(),
+            switch (peer.status()) {
+              case "compared" -> "compared, " + count(peer.bytes(), "byte") + " exchanged";
+              case "unsupported", "down" -> "skipped: " + peer.detail();
+              default -> "not compared (" + peer.status() + "): " + peer.detail();
             });
   }
 
-  private static String label(Map<?, ?> peer) {
-    return (peer.get("name") instanceof String name ? name + " at " : "") + peer.get("address");
+  private static String label(VerifyReply.Peer peer) {
+    return (peer.name() == null ? "" : peer.name() + " at ") + peer.address();
   }
 
-  private static String difference(Map<?, ?> difference, Map<?, ?> report) {
-    Object node = difference.get("node");
+  private static String difference(VerifyReply.Difference difference, VerifyReply report) {
+    String node = difference.node();
     String where =
-        JsonFields.objects(report.get("peers")).stream()
-            .filter(peer -> Objects.equals(peer.get("actor_id"), node))
+        report.peers().stream()
+            .filter(peer -> peer.actorId().equals(node))
             .map(peer -> "peer " + label(peer))
             .findFirst()
             .orElse("this node");
     String columns =
-        difference.get("columns") instanceof List<?> names && !names.isEmpty()
-            ? names.stream().map(String::valueOf).collect(Collectors.joining(", ", " in ", ""))
-            : "";
+        difference.columns().isEmpty() ? "" : " in " + String.join(", ", difference.columns());
     return "table %s, key %s, on %s: %s%s; %s"
         .formatted(
-            difference.get("table"),
-            difference.get("key"),
+            difference.table(),
+            difference.key(),
             where,
-            words(difference.get("kind")),
+            words(difference.kind()),
             columns,
-            words(difference.get("outcome")));
+            words(difference.outcome()));
   }
 
-  private static String summary(Map<?, ?> report) {
-    List<Map<?, ?>> peers = JsonFields.objects(report.get("peers"));
+  private static String summary(VerifyReply report) {
+    List<VerifyReply.Peer> peers = report.peers();
     if (peers.isEmpty()) {
       return "Nothing was compared, because this node knows no other member.";
     }
-    long repaired = number(report, "repaired");
-    long unrepaired = number(report, "unrepaired");
+    long repaired = report.repaired();
+    long unrepaired = report.unrepaired();
     long compared = countPeers(report, "compared");
     if (compared == 0 && repaired + unrepaired == 0) {
       return "No peer was fully compared, so there may be differences.";
     }
     return "Compared %s in %s with %d of %s: %s."
         .formatted(
-            count(number(report, "rows"), "row"),
-            count(number(report, "tables"), "table"),
+            count(report.rows(), "row"),
+            count(report.tables(), "table"),
             compared,
             count(peers.size() - countPeers(report, "down"), "peer"),
             repaired + unrepaired == 0
@@ -162,16 +156,16 @@ final class VerifyText {
                     repaired));
   }
 
-  private static boolean hasOutcome(List<Map<?, ?>> differences, String outcome) {
-    return differences.stream().anyMatch(difference -> outcome.equals(difference.get("outcome")));
+  private static boolean hasOutcome(List<VerifyReply.Difference> differences, String outcome) {
+    return differences.stream().anyMatch(difference -> outcome.equals(difference.outcome()));
   }
 
   private static String count(long number, String noun) {
     return String.format(Locale.ROOT, "%,d %s%s", number, noun, number == 1 ? "" : "s");
   }
 
-  private static String words(@Nullable Object code) {
-    return String.valueOf(code).replace('_', ' ');
+  private static String words(String code) {
+    return code.replace('_', ' ');
   }
 
   /// Keys and names are users' text, which must not control the terminal.

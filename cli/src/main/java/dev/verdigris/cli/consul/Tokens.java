@@ -1,13 +1,12 @@
 package dev.verdigris.cli.consul;
 
-import static dev.verdigris.admin.JsonFields.flag;
 import static dev.verdigris.admin.JsonFields.objects;
 import static dev.verdigris.admin.JsonFields.text;
-import static dev.verdigris.admin.JsonFields.texts;
 
 import dev.verdigris.access.Policy;
 import dev.verdigris.access.TokenHash;
 import dev.verdigris.access.User;
+import dev.verdigris.agent.users.UserReply;
 import dev.verdigris.agent.users.UserRequest;
 import dev.verdigris.cli.security.PolicyFiles;
 import dev.verdigris.cli.support.CommandFailedException;
@@ -117,21 +116,21 @@ record Tokens(Map<String, UserRequest.Replacement> users, Map<String, String> un
   @Override
   public Map<String, String> readNode(LocalNode node) {
     var hashes = new HashMap<String, String>();
-    for (Map<?, ?> user : objects(node.ask(new UserRequest.ListUsers()))) {
-      String name = text(user, "name");
+    for (UserReply user : usersOf(node)) {
+      String name = user.name();
       if (name.startsWith(PREFIX) || name.equals(User.ANONYMOUS)) {
         boolean hasMore =
-            user.get("policy") == null
-                || !List.of().equals(user.get("read"))
-                || !text(user, "role").equals("read")
-                || flag(user, "password")
-                || !texts(user, "certificates").isEmpty();
+            user.policy() == null
+                || !List.of().equals(user.read())
+                || !user.role().equals("read")
+                || user.hasPassword()
+                || !user.certificates().isEmpty();
         hashes.put(
             name,
             hash(
-                texts(user, "policy"),
-                texts(user, "tokens"),
-                text(user, "tokens_expire"),
+                Objects.requireNonNullElse(user.policy(), List.of()),
+                user.tokens(),
+                Objects.requireNonNullElse(user.tokensExpire(), ""),
                 hasMore));
       }
     }
@@ -172,9 +171,13 @@ record Tokens(Map<String, UserRequest.Replacement> users, Map<String, String> un
 
   private static Map<String, String> ownersOfTokens(LocalNode node) {
     var owners = new HashMap<String, String>();
-    for (Map<?, ?> user : objects(node.ask(new UserRequest.ListUsers()))) {
-      texts(user, "tokens").forEach(id -> owners.put(id, text(user, "name")));
+    for (UserReply user : usersOf(node)) {
+      user.tokens().forEach(id -> owners.put(id, user.name()));
     }
     return owners;
+  }
+
+  private static List<UserReply> usersOf(LocalNode node) {
+    return node.ask(new UserRequest.ListUsers()).stream().map(UserReply::fromJson).toList();
   }
 }

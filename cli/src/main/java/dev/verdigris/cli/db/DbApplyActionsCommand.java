@@ -4,8 +4,6 @@ import dev.verdigris.admin.ApplyActions;
 import dev.verdigris.cli.output.PrettyJson;
 import dev.verdigris.cli.sql.TerminalText;
 import dev.verdigris.cli.support.CliCommand;
-import dev.verdigris.client.AdminClient;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -36,18 +34,8 @@ final class DbApplyActionsCommand extends CliCommand implements Callable<Integer
 
   @Override
   public Integer call() {
-    var counts = new ArrayList<ApplyActions.Count>();
-    try (AdminClient admin = target().admin()) {
-      new ApplyActions(table, isDryRun)
-          .send(
-              admin,
-              _ -> {},
-              reply -> {
-                if (reply instanceof List<?> list) {
-                  list.forEach(each -> counts.add(ApplyActions.Count.fromJson(each)));
-                }
-              });
-    }
+    List<ApplyActions.Count> counts =
+        fetch(new ApplyActions(table, isDryRun), ApplyActions.Count::fromJson);
     if (asJson) {
       printLine(PrettyJson.of(counts.stream().map(ApplyActions.Count::toJson).toList()));
     } else if (counts.isEmpty()) {

@@ -1,13 +1,12 @@
 package dev.verdigris.cli.db;
 
 import dev.verdigris.admin.BasicCommand;
+import dev.verdigris.admin.ConflictReply;
 import dev.verdigris.cli.support.CommandGroup;
 import dev.verdigris.cli.support.ListColumn;
 import dev.verdigris.cli.support.ListFormat;
-import java.util.ArrayList;
-import java.util.Map;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -43,23 +42,33 @@ public final class DbCommand extends CommandGroup {
           "List the rows that violate a schema constraint, and the writes that were discarded,"
               + " because of concurrent writes on several nodes.")
   void conflicts(@Mixin ListFormat format) {
-    var columns =
-        new ArrayList<>(
-            ListColumn.fields("since", "kind", "table_name", "key", "columns", "value"));
-    columns.add(new ListColumn("cause", DbCommand::causeOf));
+    List<ListColumn<ConflictReply>> columns =
+        List.of(
+            new ListColumn<>("since", ConflictReply::since),
+            new ListColumn<>("kind", ConflictReply::kind),
+            new ListColumn<>("table_name", ConflictReply::table),
+            new ListColumn<>("key", ConflictReply::key),
+            new ListColumn<>("columns", ConflictReply::columns),
+            new ListColumn<>("value", ConflictReply::value),
+            new ListColumn<>("cause", DbCommand::causeOf));
     sendAndPrintList(
         BasicCommand.CONFLICTS,
+        ConflictReply::fromJson,
         format,
         columns,
         "no row is in conflict, and no write was discarded");
   }
 
   /// Returns what has discarded a write, or the other row of a conflict.
-  private static String causeOf(Map<?, ?> conflict) {
-    return Stream.of("cause", "winner_value", "other_table", "other_key")
-        .flatMap(field -> Stream.ofNullable(conflict.get(field)))
-        .map(String::valueOf)
-        .collect(Collectors.joining(": "));
+  private static String causeOf(ConflictReply conflict) {
+    return switch (conflict) {
+      case ConflictReply.Discarded write -> withValue(write.cause(), write.winnerValue());
+      case ConflictReply.Violation row -> withValue(row.otherTable(), row.otherKey());
+    };
+  }
+
+  private static String withValue(String text, @Nullable Object value) {
+    return value == null ? text : text + ": " + value;
   }
 
   @Command(

@@ -1,6 +1,5 @@
 package dev.verdigris.cli.demo;
 
-import dev.verdigris.admin.JsonFields;
 import dev.verdigris.cli.discovery.HistoryRow;
 import dev.verdigris.cli.discovery.HistoryText;
 import dev.verdigris.cli.nodes.LocalCluster;
@@ -8,6 +7,7 @@ import dev.verdigris.cli.nodes.NodeProcess;
 import dev.verdigris.cli.nodes.ProcessPause;
 import dev.verdigris.cli.sql.TerminalText;
 import dev.verdigris.discovery.history.HistoryQuery;
+import dev.verdigris.discovery.historyservice.HistoryReply;
 import dev.verdigris.discovery.historyservice.HistoryRequest;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -102,8 +102,8 @@ final class DiscoveryDemo implements AutoCloseable {
   private void printHistory(NodeProcess node) {
     Object page = node.sendAdminRequest(new HistoryRequest(HistoryQuery.of(SERVICE))).getFirst();
     List<HistoryRow> entries =
-        JsonFields.objects(JsonFields.at(page, "entries")).reversed().stream()
-            .map(HistoryRow::fromJson)
+        HistoryReply.fromJson(page).entries().reversed().stream()
+            .map(HistoryRow::of)
             .dropWhile(each -> !each.change().equals("left"))
             .toList();
     out.printf("%n  Afterwards, `verdigris service history` on %s shows:%n%n", node.name());

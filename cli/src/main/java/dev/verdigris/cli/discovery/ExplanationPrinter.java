@@ -1,62 +1,59 @@
 package dev.verdigris.cli.discovery;
 
-import dev.verdigris.admin.JsonFields;
 import dev.verdigris.cli.sql.Format;
 import dev.verdigris.cli.sql.RowPrinter;
 import dev.verdigris.cli.sql.TerminalText;
+import dev.verdigris.discovery.admin.ExplanationReply;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Prints the result of `service explain`: a verdict and a table of observations for each instance.
 record ExplanationPrinter(PrintWriter out, Instant now) {
   private static final int DETAIL_COLUMNS_MAX = 60;
 
-  void print(List<@Nullable Object> instances) {
+  void print(List<ExplanationReply> instances) {
     String separator = "";
-    for (Map<?, ?> instance : JsonFields.objects(instances)) {
+    for (ExplanationReply instance : instances) {
       out.print(separator);
       printInstance(instance);
       separator = "\n";
     }
   }
 
-  private void printInstance(Map<?, ?> instance) {
+  private void printInstance(ExplanationReply instance) {
     String heading =
         "%s on %s (%s) is %s: %s"
             .formatted(
-                instance.get("id"),
-                instance.get("node"),
-                ServiceCommand.address(instance),
-                Boolean.TRUE.equals(instance.get("returned")) ? "returned" : "left out",
-                instance.get("reason") + evidence(instance));
+                instance.id(),
+                instance.node(),
+                ServiceCommand.address(instance.address(), instance.port()),
+                instance.isReturned() ? "returned" : "left out",
+                instance.reason() + evidence(instance));
     out.print(TerminalText.visible(heading) + "\n");
     RowPrinter table = Format.TABLE.printer(out, true);
     table.columns(List.of("observer", "subject", "result", "since", "detail"));
-    for (Map<?, ?> seen : JsonFields.objects(instance.get("observations"))) {
-      String detail = String.valueOf(seen.get("detail")).strip().replaceAll("\\s+", " ");
+    for (ExplanationReply.Observation seen : instance.observations()) {
+      String detail = seen.detail().strip().replaceAll("\\s+", " ");
       table.row(
           Arrays.<@Nullable Object>asList(
-              seen.get("observer"),
-              seen.get("subject"),
-              seen.get("result"),
-              seen.get("since") instanceof Number millis ? time(millis.longValue()) : "",
+              seen.observer(),
+              seen.subject(),
+              seen.result(),
+              time(seen.sinceMillis()),
               TerminalText.truncate(detail, DETAIL_COLUMNS_MAX)));
     }
     table.end();
   }
 
   /// Names the rank unless it is the usual one.
-  private static String evidence(Map<?, ?> instance) {
-    return instance.get("evidence") instanceof String rank
-            && !List.of("none", "current").contains(rank)
-        ? " (evidence: " + rank + ")"
-        : "";
+  private static String evidence(ExplanationReply instance) {
+    String rank = instance.evidence();
+    return !List.of("", "none", "current").contains(rank) ? " (evidence: " + rank + ")" : "";
   }
 
   /// Recent times are relative, because the question is usually what has just happened.

@@ -1,10 +1,9 @@
 package dev.verdigris.cli.discovery;
 
-import static dev.verdigris.admin.JsonFields.number;
-import static dev.verdigris.admin.JsonFields.text;
-
+import dev.verdigris.discovery.historyservice.HistoryReply;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /// An entry of the service history, as a node reports it. A gap has only its times and its reason.
 ///
@@ -44,26 +43,31 @@ public record HistoryRow(
   }
 
   /// Reads a client's request, which has only its time and a description as its reason.
-  static HistoryRow fromRequestJson(Object json) {
-    long time = number(json, "time");
+  static HistoryRow ofRequest(HistoryReply.Request request) {
+    long time = request.timeMillis();
     return new HistoryRow(
-        time, time, 0, 1, "request", "", "", "", "", text(json, "description"), "", "", "");
+        time, time, 0, 1, "request", "", "", "", "", request.description(), "", "", "");
   }
 
-  public static HistoryRow fromJson(Object json) {
-    return new HistoryRow(
-        number(json, "time"),
-        number(json, "since"),
-        number(json, "event"),
-        number(json, "count"),
-        text(json, "change"),
-        text(json, "service"),
-        text(json, "id"),
-        text(json, "node"),
-        text(json, "after"),
-        text(json, "reason"),
-        text(json, "detail"),
-        text(json, "between"),
-        text(json, "before").equals("absent") ? text(json, "address") : "");
+  public static HistoryRow of(HistoryReply.Entry entry) {
+    return switch (entry) {
+      case HistoryReply.Gap(var until, var since, var reason) ->
+          new HistoryRow(until, since, 0, 0, "gap", "", "", "", "", reason, "", "", "");
+      case HistoryReply.Change change ->
+          new HistoryRow(
+              change.timeMillis(),
+              change.sinceMillis(),
+              change.event(),
+              change.count(),
+              change.change(),
+              change.service(),
+              change.id(),
+              change.node(),
+              change.after(),
+              change.reason(),
+              change.detail(),
+              Objects.requireNonNullElse(change.between(), ""),
+              change.before().equals("absent") ? change.address() : "");
+    };
   }
 }

@@ -1,10 +1,11 @@
 package dev.verdigris.cli.discovery;
 
-import dev.verdigris.admin.JsonFields;
 import dev.verdigris.cli.output.PrettyJson;
 import dev.verdigris.cli.sql.TerminalText;
 import dev.verdigris.cli.support.CommandFailedException;
 import dev.verdigris.cli.support.CommandGroup;
+import dev.verdigris.discovery.admin.ExplanationReply;
+import dev.verdigris.discovery.admin.InstanceReply;
 import dev.verdigris.discovery.admin.ServiceRequest;
 import dev.verdigris.discovery.definition.DefinitionLimits;
 import dev.verdigris.discovery.definition.Definitions;
@@ -128,49 +129,49 @@ public final class ServiceCommand extends CommandGroup {
     } else if (instances.isEmpty()) {
       printHint("verdigris: no service instances found");
     } else {
-      printTable(
+      printRows(
           List.of("service", "id", "node", "address", "tags", "status", "reason"),
-          instances,
-          ServiceCommand::row);
+          instances.stream().map(InstanceReply::fromJson).map(ServiceCommand::row));
     }
   }
 
-  static List<@Nullable Object> row(Map<?, ?> instance) {
+  static List<@Nullable Object> row(InstanceReply instance) {
     return Arrays.<@Nullable Object>asList(
-        instance.get("service"),
-        instance.get("id"),
-        instance.get("node"),
-        address(instance),
-        String.join(",", JsonFields.texts(instance, "tags")),
-        "last_known".equals(instance.get("evidence")) ? "last known" : instance.get("status"),
+        instance.service(),
+        instance.id(),
+        instance.node(),
+        address(instance.address(), instance.port()),
+        String.join(",", instance.tags()),
+        instance.verdict() != null && instance.verdict().evidence().equals("last_known")
+            ? "last known"
+            : instance.status(),
         reason(instance));
   }
 
-  static String address(Map<?, ?> instance) {
-    String host = String.valueOf(instance.get("address"));
-    int port = instance.get("port") instanceof Number number ? number.intValue() : 0;
-    return port == 0 ? host : Names.hostAndPort(host, port);
+  static String address(String host, long port) {
+    return port == 0 ? host : Names.hostAndPort(host, (int) port);
   }
 
   /// Returns the verdict of `service explain`, unless the instance simply passes.
-  private static String reason(Map<?, ?> instance) {
-    String reason = JsonFields.text(instance, "reason");
+  private static String reason(InstanceReply instance) {
     String verdict =
-        Boolean.FALSE.equals(instance.get("returned")) ? "left out: " + reason : reason;
+        instance.verdict() instanceof InstanceReply.Verdict(var isReturned, _, var reason)
+            ? (isReturned ? "" : "left out: ") + reason
+            : "";
     String output = failingOutput(instance);
     return verdict.isEmpty() || output.isEmpty() ? verdict + output : verdict + ": " + output;
   }
 
   /// Returns the output of the first reported check that has the instance's status, unless that is passing.
-  private static String failingOutput(Map<?, ?> instance) {
-    for (Map<?, ?> check : JsonFields.objects(instance.get("checks"))) {
-      if (!"passing".equals(check.get("status"))
-          && !Check.isDerived(JsonFields.text(check, "id"))
-          && Objects.equals(check.get("status"), instance.get("status"))) {
-        String output = String.valueOf(check.get("output")).strip();
-        String notes = String.valueOf(check.get("notes")).strip();
+  private static String failingOutput(InstanceReply instance) {
+    for (InstanceReply.CheckResult check : instance.checks()) {
+      if (!"passing".equals(check.status())
+          && !Check.isDerived(check.id())
+          && Objects.equals(check.status(), instance.status())) {
+        String output = check.output().strip();
+        String notes = check.notes().strip();
         String text = output.isEmpty() ? "no result yet" : output;
-        if ("maintenance".equals(check.get("type"))) {
+        if ("maintenance".equals(check.type())) {
           text = notes;
         }
         return TerminalText.truncate(text.replaceAll("\\s+", " "), REASON_COLUMNS_MAX);
@@ -197,7 +198,8 @@ public final class ServiceCommand extends CommandGroup {
     if (json) {
       out().print(PrettyJson.of(instances) + "\n");
     } else {
-      new ExplanationPrinter(out(), Instant.now()).print(instances);
+      new ExplanationPrinter(out(), Instant.now())
+          .print(instances.stream().map(ExplanationReply::fromJson).toList());
     }
     out().flush();
   }

@@ -1,16 +1,16 @@
 package dev.verdigris.cli.discovery;
 
-import dev.verdigris.admin.JsonFields;
+import dev.verdigris.admin.FieldWriter;
 import dev.verdigris.cli.output.PrettyJson;
 import dev.verdigris.cli.support.CliCommand;
 import dev.verdigris.discovery.history.HistoryQuery;
+import dev.verdigris.discovery.historyservice.HistoryReply;
 import dev.verdigris.discovery.historyservice.HistoryRequest;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -28,8 +28,8 @@ final class ServiceHistoryCommand extends CliCommand implements Runnable {
 
   /// What a node has reported, the oldest first.
   private record History(
-      List<Map<?, ?>> entries,
-      List<Map<?, ?>> requests,
+      List<HistoryReply.Entry> entries,
+      List<HistoryReply.Request> requests,
       long beginsMillis,
       boolean lacksEntries,
       boolean lacksRequests) {}
@@ -92,7 +92,9 @@ final class ServiceHistoryCommand extends CliCommand implements Runnable {
     }
     History history = read(start, end);
     if (json) {
-      printLine(PrettyJson.of(listsOnlyRequests ? history.requests : history.entries));
+      printLine(
+          PrettyJson.of(
+              FieldWriter.encode(listsOnlyRequests ? history.requests : history.entries)));
     } else {
       print(history, start);
     }
@@ -105,35 +107,37 @@ final class ServiceHistoryCommand extends CliCommand implements Runnable {
   }
 
   private History read(long start, long end) {
-    Object first = readPage(start, end, 0, limit);
-    var entries = new ArrayList<Map<?, ?>>();
+    HistoryReply first = readPage(start, end, 0, limit);
+    var entries = new ArrayList<HistoryReply.Entry>();
     long cursor = 0;
     if (!listsOnlyRequests) {
       do {
-        Object page = cursor == 0 ? first : readPage(start, end, cursor, limit - entries.size());
-        entries.addAll(JsonFields.objects(JsonFields.at(page, "entries")));
-        cursor = JsonFields.number(page, "next");
+        HistoryReply page =
+            cursor == 0 ? first : readPage(start, end, cursor, limit - entries.size());
+        entries.addAll(page.entries());
+        cursor = page.next();
       } while (cursor != 0 && entries.size() < limit);
     }
     return new History(
         entries.reversed(),
-        JsonFields.objects(JsonFields.at(first, "requests")).reversed(),
-        JsonFields.number(first, "begins"),
+        first.requests().reversed(),
+        first.beginsMillis(),
         cursor != 0,
-        Boolean.TRUE.equals(JsonFields.at(first, "more_requests")));
+        first.hasMoreRequests());
   }
 
-  private @Nullable Object readPage(long start, long end, long cursor, int wanted) {
+  private HistoryReply readPage(long start, long end, long cursor, int wanted) {
     int size = Math.min(HistoryQuery.LIMIT_MAX, wanted);
-    return ask(new HistoryRequest(new HistoryQuery(service, node, start, end, cursor, size)))
+    return fetch(
+            new HistoryRequest(new HistoryQuery(service, node, start, end, cursor, size)),
+            HistoryReply::fromJson)
         .getFirst();
   }
 
   private void print(History history, long start) {
-    List<HistoryRow> entries = history.entries.stream().map(HistoryRow::fromJson).toList();
+    List<HistoryRow> entries = history.entries.stream().map(HistoryRow::of).toList();
     List<HistoryRow> rows =
-        HistoryRow.merge(
-            entries, history.requests.stream().map(HistoryRow::fromRequestJson).toList());
+        HistoryRow.merge(entries, history.requests.stream().map(HistoryRow::ofRequest).toList());
     long from =
         history.lacksEntries
             ? entries.getFirst().timeMillis()

@@ -1,6 +1,8 @@
 package dev.verdigris.cli.doctor;
 
+import dev.verdigris.admin.ComponentStats;
 import dev.verdigris.backup.component.LatestBackup;
+import dev.verdigris.backup.component.UnmanagedBackupsReply;
 import dev.verdigris.cli.output.TimeText;
 import dev.verdigris.cli.sql.TerminalText;
 import java.time.Instant;
@@ -14,13 +16,12 @@ public final class BackupChecks {
 
   private BackupChecks() {}
 
-  /// @param stats the response to `"Stats"`
-  public static List<Finding> examine(AdminResponse stats) {
-    if (!stats.has("backup")) {
+  public static List<Finding> examine(ComponentStats.@Nullable Backup backup) {
+    if (backup == null) {
       return List.of();
     }
-    AdminResponse backup = stats.at("backup");
-    if (backup.has("waiting") && backup.flag("waiting")) {
+
+    if (backup.isWaiting() != null && backup.isWaiting()) {
       return List.of(
           Finding.notice(
               "the node makes no scheduled backup until it has caught up with its peers",
@@ -28,19 +29,19 @@ public final class BackupChecks {
                   + " backup` saves the data that the node has"));
     }
     boolean isFailing =
-        backup.has("failed_at")
-            && (!backup.has("made_at")
-                || backup.text("failed_at").compareTo(backup.text("made_at")) > 0);
+        backup.failedAt() != null
+            && (backup.succeededAt() == null
+                || backup.failedAt().compareTo(backup.succeededAt()) > 0);
     // A small disk must not fail the health checks of an operator who has not asked for backups.
-    boolean isDefault = backup.has("default_folder") && backup.flag("default_folder");
+    boolean isDefault = backup.isDefaultFolder() != null && backup.isDefaultFolder();
     return isFailing
         ? List.of(
             new Finding(
                 isDefault ? Finding.Level.NOTICE : Finding.Level.FAULT,
                 "the scheduled backup failed: "
-                    + backup.text("failed_reason")
-                    + (backup.has("made_at")
-                        ? "; the last successful backup was at " + backup.text("made_at")
+                    + backup.failure()
+                    + (backup.succeededAt() != null
+                        ? "; the last successful backup was at " + backup.succeededAt()
                         : "; no earlier backup is known"),
                 (isDefault
                         ? "check db.default_backup_folder"
@@ -70,27 +71,23 @@ public final class BackupChecks {
         : List.of();
   }
 
-  private static List<Finding> retention(AdminResponse backup) {
-    return backup.has("retention_failed_reason")
+  private static List<Finding> retention(ComponentStats.Backup backup) {
+    return backup.retentionFailure() != null
         ? List.of(
             Finding.notice(
-                "old backups may accumulate: " + backup.text("retention_failed_reason"),
+                "old backups may accumulate: " + backup.retentionFailure(),
                 "let the node list and delete files at the destination in [backup], and check the"
                     + " disk of db.path"))
         : List.of();
   }
 
-  /// @param files the response to `{"Backups":"Unmanaged"}`
-  static List<Finding> unmanaged(AdminResponse files) {
-    long count = files.number("count");
+  static List<Finding> unmanaged(UnmanagedBackupsReply files) {
+    long count = files.count();
     if (count == 0) {
       return List.of();
     }
-    String names =
-        files.list("names").stream()
-            .limit(SHOWN_NAMES_MAX)
-            .map(AdminResponse::text)
-            .collect(Collectors.joining(", "));
+    String names = files.names().stream().limit(SHOWN_NAMES_MAX).collect(Collectors.joining(", "));
+
     return List.of(
         Finding.notice(
             "backup.keep does not cover "

@@ -1,5 +1,9 @@
 package dev.verdigris.cli.doctor;
 
+import dev.verdigris.admin.LiveQueryReply;
+import dev.verdigris.admin.SchemaStateReply;
+import dev.verdigris.admin.StatsReply;
+import dev.verdigris.admin.StatusReply;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -18,11 +22,8 @@ public final class DataChecks {
 
   private DataChecks() {}
 
-  /// @param store the `store` field of the response to `"Stats"`
-  /// @param schema the response to `{"Schema":"State"}`
-  /// @param queries the response to `{"Subs":"List"}`
   public static List<Finding> examine(
-      AdminResponse store, AdminResponse schema, List<AdminResponse> queries) {
+      StatsReply.Store store, SchemaStateReply schema, List<LiveQueryReply> queries) {
     var checks = new DataChecks();
     checks.checkStore(store);
     checks.checkSchema(schema);
@@ -31,13 +32,11 @@ public final class DataChecks {
   }
 
   /// Reports rows that violate a schema constraint.
-  ///
-  /// @param status the response to `"Status"`
-  public static List<Finding> conflicts(AdminResponse status) {
-    return status.has("conflicts")
+  public static List<Finding> conflicts(StatusReply status) {
+    return status.conflicts() > 0
         ? List.of(
             Finding.notice(
-                Finding.count(status.number("conflicts"), "row is", "rows are")
+                Finding.count(status.conflicts(), "row is", "rows are")
                     + " in conflict: a unique value is duplicated, a referenced row is missing,"
                     + " or a CHECK constraint fails",
                 "list them with `verdigris db conflicts`; for a duplicate value, change or delete"
@@ -49,14 +48,11 @@ public final class DataChecks {
   }
 
   /// Reports writes that have recently lost to concurrent ones.
-  ///
-  /// @param status the response to `"Status"`
-  public static List<Finding> discardedWrites(AdminResponse status) {
-    return status.has("recently_discarded_writes")
+  public static List<Finding> discardedWrites(StatusReply status) {
+    return status.recentDiscards() > 0
         ? List.of(
             Finding.notice(
-                Finding.count(
-                        status.number("recently_discarded_writes"), "value was", "values were")
+                Finding.count(status.recentDiscards(), "value was", "values were")
                     + " discarded in the last hour, because two nodes wrote the same rows"
                     + " concurrently; unless they were partitioned, a likely cause is a client that"
                     + " alternates between nodes, as behind a load balancer",
@@ -66,11 +62,9 @@ public final class DataChecks {
   }
 
   /// Reports a database file that is mostly free space, as after a large deletion.
-  ///
-  /// @param status the response to `"Status"`
-  public static List<Finding> unusedSpace(AdminResponse status) {
-    long free = status.has("database_free_bytes") ? status.number("database_free_bytes") : 0;
-    long total = status.number("database_bytes");
+  public static List<Finding> unusedSpace(StatusReply status) {
+    long free = status.database().freeBytes();
+    long total = status.database().bytes();
     return free < FREE_BYTES_MAX || free < total / 2
         ? List.of()
         : List.of(
@@ -82,26 +76,26 @@ public final class DataChecks {
                 "let future writes reuse the space, or release it with `verdigris db vacuum`"));
   }
 
-  private void checkStore(AdminResponse store) {
-    if (!store.text("health").equals("well")) {
+  private void checkStore(StatsReply.Store store) {
+    if (!store.condition().isHealthy()) {
       findings.add(
           Finding.fault(
               "the node has been unable to write since "
-                  + store.text("unwell_since")
+                  + store.condition().since()
                   + ": "
-                  + store.text("unwell_reason"),
+                  + store.condition().reason(),
               "free disk space or repair the disk; the node recovers automatically"));
     }
-    long wal = store.number("wal_bytes");
+    long wal = store.walBytes();
     if (wal > WAL_BYTES_MAX) {
-      boolean hasLongReaders = store.number("long_readers") > 0;
+      boolean hasLongReaders = store.longReaders() > 0;
       findings.add(
           Finding.fault(
               "the write-ahead log has grown to "
                   + (wal >> 20)
                   + " MiB"
                   + (hasLongReaders
-                      ? " because of " + store.number("long_readers") + " long-running queries"
+                      ? " because of " + store.longReaders() + " long-running queries"
                       : ""),
               hasLongReaders
                   ? "find the queries in the node's log, then cancel or shorten them"
@@ -110,50 +104,50 @@ public final class DataChecks {
     }
   }
 
-  private void checkSchema(AdminResponse schema) {
-    if (!schema.at("refused").isNull()) {
-      AdminResponse rejection = schema.at("refused");
+  private void checkSchema(SchemaStateReply schema) {
+    if (schema.rejection() != null) {
+      SchemaStateReply.Rejection rejection = schema.rejection();
       findings.add(
           Finding.fault(
               "the schema files were rejected: "
-                  + rejection.text("problem")
-                  + (rejection.at("file").isNull()
+                  + rejection.problem()
+                  + (rejection.file() == null
                       ? ""
-                      : " (" + rejection.text("file") + ":" + rejection.text("line") + ")"),
+                      : " (" + rejection.file() + ":" + rejection.line() + ")"),
               "fix the statement and run `verdigris reload`"));
     }
-    for (AdminResponse unknown : schema.list("absent")) {
+    for (SchemaStateReply.Absent unknown : schema.absent()) {
       findings.add(
           Finding.notice(
               "other nodes write to "
-                  + (unknown.flag("whole_table")
-                      ? "table " + unknown.text("table")
-                      : unknown.text("table") + " with columns " + unknown.text("columns"))
+                  + (unknown.isWholeTable()
+                      ? "table " + unknown.table()
+                      : unknown.table() + " with columns " + unknown.columns())
                   + ", which this node's schema does not define; "
-                  + unknown.number("cells")
+                  + unknown.cells()
                   + " values are in shadow storage",
               "deploy the same schema files to all nodes and run `verdigris reload`"));
     }
-    if (schema.size("parked") > 0) {
+    if (!schema.parked().isEmpty()) {
       findings.add(
           Finding.fault(
               "changes from other nodes are parked because they cannot be applied: "
-                  + schema.text("parked"),
+                  + schema.parked(),
               "address the reported cause; deploy the same schema to all nodes, then run `verdigris"
                   + " reload`"));
     }
   }
 
-  private void checkQuery(AdminResponse query) {
-    if (query.real("ms_per_sec_cost") > QUERY_MS_PER_SECOND_MAX) {
+  private void checkQuery(LiveQueryReply query) {
+    if (query.costMillisPerSecond() > QUERY_MS_PER_SECOND_MAX) {
       findings.add(
           Finding.notice(
               "a live query uses "
-                  + Math.round(query.real("ms_per_sec_cost"))
+                  + Math.round(query.costMillisPerSecond())
                   + " ms of evaluation time per second: "
-                  + query.text("sql"),
+                  + query.sql(),
               "run `verdigris subs info --id "
-                  + query.text("id")
+                  + query.id()
                   + "` to see why, then add an index or simplify the query"));
     }
   }

@@ -1,11 +1,25 @@
 package dev.verdigris.cli.doctor;
 
-import dev.verdigris.admin.AdminRequest;
 import dev.verdigris.admin.BasicCommand;
+import dev.verdigris.admin.ComponentStats;
+import dev.verdigris.admin.LagReply;
+import dev.verdigris.admin.LiveQueryReply;
+import dev.verdigris.admin.MemberReply;
+import dev.verdigris.admin.MembershipStateReply;
+import dev.verdigris.admin.MemoryUseReply;
+import dev.verdigris.admin.MissingFieldException;
+import dev.verdigris.admin.ProblemReply;
+import dev.verdigris.admin.SchemaStateReply;
+import dev.verdigris.admin.StatementReply;
 import dev.verdigris.admin.StatementsRequest;
+import dev.verdigris.admin.StatsReply;
+import dev.verdigris.admin.StatusReply;
+import dev.verdigris.admin.UnreachablePeerReply;
+import dev.verdigris.agent.users.UserReply;
 import dev.verdigris.agent.users.UserRequest;
 import dev.verdigris.backup.component.BackupSection;
 import dev.verdigris.backup.component.LatestBackup;
+import dev.verdigris.backup.component.UnmanagedBackupsReply;
 import dev.verdigris.bridge.BridgeConfig;
 import dev.verdigris.cli.db.DbCheckCommand;
 import dev.verdigris.cli.output.PrettyJson;
@@ -22,9 +36,11 @@ import dev.verdigris.config.Config;
 import dev.verdigris.config.ConfigException;
 import dev.verdigris.crr.types.CheckReport;
 import dev.verdigris.node.status.ProblemCode;
+import dev.verdigris.pki.CertifiedNodeReply;
 import dev.verdigris.pki.PkiRequest;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.database.DatabaseCheck;
+import dev.verdigris.templates.component.TemplateReply;
 import dev.verdigris.templates.component.TemplatesComponent;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -151,32 +167,38 @@ public final class DoctorCommand extends CliCommand implements Callable<Integer>
   /// @return whether the node is reachable and should accept writes
   private boolean checkNode(Target target) {
     try (AdminClient admin = target.admin()) {
-      List<AdminResponse> problems = problems(admin);
+      List<ProblemReply> problems = problems(admin);
       findings.addAll(ProblemChecks.examine(ProblemChecks.notAmong(findings, problems)));
       if (ProblemChecks.preventsOtherChecks(problems)) {
         return false;
       }
-      AdminResponse stats = send(admin, BasicCommand.STATS).getFirst();
+      StatsReply stats = BasicCommand.STATS.fetch(admin, StatsReply::fromJson).getFirst();
       checkPeers(admin, stats, new HostNames(Hosts.ifAvailable(target)));
       findings.addAll(RecentChecks.examine(stats));
-      AdminResponse queries = send(admin, BasicCommand.LIST_LIVE_QUERIES).getFirst();
-      AdminResponse schema = send(admin, BasicCommand.SCHEMA_STATE).getFirst();
-      findings.addAll(DataChecks.examine(stats.at("store"), schema, queries.list()));
+      List<LiveQueryReply> queries =
+          BasicCommand.LIST_LIVE_QUERIES.fetch(admin, LiveQueryReply::fromJson);
+      SchemaStateReply schema =
+          BasicCommand.SCHEMA_STATE.fetch(admin, SchemaStateReply::fromJson).getFirst();
+      findings.addAll(DataChecks.examine(stats.store(), schema, queries));
       checkBackups(admin, stats);
       checkClusterBackup(target);
-      if (stats.has("memory")) { // 0.2.0 has no memory plan
-        checkMemory(stats.at("memory"));
+      if (stats.memory() != null) { // 0.2.0 has no memory plan
+        checkMemory(stats.memory());
       }
-      findings.addAll(TemplateChecks.examine(send(admin, TemplatesComponent.STATUS).getFirst()));
-      findings.addAll(UserChecks.examine(send(admin, new UserRequest.ListUsers())));
-      AdminResponse status = send(admin, BasicCommand.STATUS).getFirst();
+      findings.addAll(
+          TemplateChecks.examine(TemplatesComponent.STATUS.fetch(admin, TemplateReply::fromJson)));
+      findings.addAll(
+          UserChecks.examine(new UserRequest.ListUsers().fetch(admin, UserReply::fromJson)));
+      StatusReply status = BasicCommand.STATUS.fetch(admin, StatusReply::fromJson).getFirst();
       findings.addAll(DataChecks.conflicts(status));
       findings.addAll(DataChecks.discardedWrites(status));
       findings.addAll(DataChecks.unusedSpace(status));
-      findings.addAll(SetupChecks.localTables(Path.of(status.text("database")), schema));
+      findings.addAll(SetupChecks.localTables(Path.of(status.database().path()), schema));
       findings.addAll(
-          SetupChecks.releases(status.text("version"), send(admin, BasicCommand.MEMBERS)));
-      findings.addAll(OpenFileChecks.examine(status.number("pid")));
+          SetupChecks.releases(
+              status.instance().version(),
+              BasicCommand.MEMBERS.fetch(admin, MemberReply::fromJson)));
+      findings.addAll(OpenFileChecks.examine(status.instance().pid()));
       // A revoked node rejects writes, and has reported why.
       return !ProblemChecks.has(problems, ProblemCode.CERTIFICATE_INVALID);
     } catch (ClientException | CommandFailedException unreachable) {
@@ -187,7 +209,7 @@ public final class DoctorCommand extends CliCommand implements Callable<Integer>
       return false;
     } catch (ConfigException _) {
       return false; // already reported as a finding
-    } catch (AdminResponse.MissingFieldException missingField) {
+    } catch (MissingFieldException missingField) {
       addFault(
           String.valueOf(missingField.getMessage()),
           "run `verdigris doctor` from the same release as the node");
@@ -195,33 +217,38 @@ public final class DoctorCommand extends CliCommand implements Callable<Integer>
     }
   }
 
-  private void checkPeers(AdminClient admin, AdminResponse stats, HostNames names) {
-    List<AdminResponse> unreached = send(admin, BasicCommand.UNREACHABLE_PEERS);
-    List<AdminResponse> certified = certifiedNodes(admin);
+  private void checkPeers(AdminClient admin, StatsReply stats, HostNames names) {
+    List<UnreachablePeerReply> unreached =
+        BasicCommand.UNREACHABLE_PEERS.fetch(admin, UnreachablePeerReply::fromJson);
+    List<CertifiedNodeReply> certified = certifiedNodes(admin);
     findings.addAll(SetupChecks.signers(certified));
-    var replaceable = new ReplaceableHosts(send(admin, BasicCommand.MEMBERSHIP_STATES), certified);
+    var replaceable =
+        new ReplaceableHosts(
+            BasicCommand.MEMBERSHIP_STATES.fetch(admin, MembershipStateReply::fromJson), certified);
     findings.addAll(
         PeerChecks.examine(
             stats,
-            send(admin, BasicCommand.CLUSTER_LAG),
+            BasicCommand.CLUSTER_LAG.fetch(admin, LagReply::fromJson),
             unreached.stream().filter(peer -> !replaceable.contains(peer)).toList(),
             names));
     findings.addAll(replaceable.examine(unreached, names));
   }
 
-  private static List<AdminResponse> certifiedNodes(AdminClient admin) {
+  private static List<CertifiedNodeReply> certifiedNodes(AdminClient admin) {
     try {
-      return send(admin, new PkiRequest.ListNodes());
+      return new PkiRequest.ListNodes().fetch(admin, CertifiedNodeReply::fromJson);
     } catch (ClientException _) {
       return List.of(); // The cluster has its own CA. A lost connection fails the next request.
     }
   }
 
-  private void checkBackups(AdminClient admin, AdminResponse stats) {
-    findings.addAll(BackupChecks.examine(stats));
-    if (stats.has("backup") && stats.at("backup").has("waiting")) { // 0.5.0 cannot list them
+  private void checkBackups(AdminClient admin, StatsReply stats) {
+    findings.addAll(BackupChecks.examine(stats.backup()));
+    if (stats.backup() != null && stats.backup().isWaiting() != null) { // 0.5.0 cannot list them
       try {
-        findings.addAll(BackupChecks.unmanaged(send(admin, BackupSection.UNMANAGED).getFirst()));
+        findings.addAll(
+            BackupChecks.unmanaged(
+                BackupSection.UNMANAGED.fetch(admin, UnmanagedBackupsReply::fromJson).getFirst()));
       } catch (ClientException failure) {
         findings.add(
             Finding.notice(
@@ -234,8 +261,7 @@ public final class DoctorCommand extends CliCommand implements Callable<Integer>
   private void checkClusterBackup(Target target) {
     try (AdminClient admin = target.admin()) {
       LatestBackup latest =
-          BackupSection.LATEST.send(admin).stream()
-              .map(LatestBackup::fromJson)
+          BackupSection.LATEST.fetch(admin, LatestBackup::fromJson).stream()
               .findFirst()
               .orElse(null);
       findings.addAll(BackupChecks.ofCluster(latest, Instant.now()));
@@ -244,30 +270,25 @@ public final class DoctorCommand extends CliCommand implements Callable<Integer>
     }
   }
 
-  private void checkMemory(AdminResponse memory) {
+  private void checkMemory(ComponentStats.Memory memory) {
     String fix =
         "raise VERDIGRIS_MEMORY_LIMIT_MIB or the container's limit, or lower -Xmx,"
             + " db.cache_size_kib or limits.memory_mib";
-    memory.list("mismatches").forEach(reason -> findings.add(Finding.notice(reason.text(), fix)));
+    memory.mismatches().forEach(reason -> findings.add(Finding.notice(reason, fix)));
     memoryTable.append("\nMemory in MiB       used     limit\n");
-    for (AdminResponse use : memory.list("uses")) {
-      long used = Math.ceilDiv(use.number("used_bytes"), 1 << 20);
-      String row =
-          "  %-12s %9d %9d".formatted(use.text("use"), used, use.number("limit_bytes") >> 20);
+    for (MemoryUseReply use : memory.uses()) {
+      long used = Math.ceilDiv(use.usedBytes(), 1 << 20);
+      String row = "  %-12s %9d %9d".formatted(use.use(), used, use.limitBytes() >> 20);
       memoryTable.append(used > 0 ? row + "\n" : "");
     }
   }
 
-  private static List<AdminResponse> problems(AdminClient admin) {
+  private static List<ProblemReply> problems(AdminClient admin) {
     try {
-      return send(admin, BasicCommand.PROBLEMS).getFirst().list();
+      return BasicCommand.PROBLEMS.fetch(admin, ProblemReply::fromJson);
     } catch (ClientException _) {
       return List.of(); // A 0.1.0 node rejects the request. A lost connection fails the next one.
     }
-  }
-
-  private static List<AdminResponse> send(AdminClient admin, AdminRequest command) {
-    return command.send(admin).stream().map(AdminResponse::new).toList();
   }
 
   /// Checks that the node accepts writes, with a transaction that acquires the writer but changes
@@ -307,9 +328,10 @@ public final class DoctorCommand extends CliCommand implements Callable<Integer>
     var regions = new HashSet<String>();
     var withSigner = new HashSet<String>();
     try (AdminClient admin = target.admin()) {
-      send(admin, new PkiRequest.ListNodes()).stream()
-          .filter(node -> node.flag("signer") && !node.flag("revoked"))
-          .forEach(node -> signers.add(node.text("name")));
+      new PkiRequest.ListNodes()
+          .fetch(admin, CertifiedNodeReply::fromJson).stream()
+              .filter(node -> node.isSigner() && !node.isRevoked())
+              .forEach(node -> signers.add(node.name()));
       RowSink gateways =
           row -> {
             regions.add(String.valueOf(row.get(1)));
@@ -334,19 +356,17 @@ public final class DoctorCommand extends CliCommand implements Callable<Integer>
   /// Returns whether a client's statement occupies the writer.
   private boolean reportBlockingStatement(Target target) {
     try (AdminClient admin = target.admin()) {
-      for (AdminResponse statement :
-          send(admin, new StatementsRequest.ListAll()).getFirst().list()) {
-        if (statement.text("state").equals("writing")) {
-          long id = statement.number("id");
+      for (StatementReply statement :
+          new StatementsRequest.ListAll().fetch(admin, StatementReply::fromJson)) {
+        if (statement.state().equals("writing")) {
+          long id = statement.id();
           String client =
-              Stream.of("source", "user", "client")
-                  .map(statement::text)
+              Stream.of(statement.source(), statement.user(), statement.client())
                   .filter(text -> !text.isEmpty())
                   .collect(Collectors.joining(", "));
           addFault(
               "the node does not accept writes, because statement %d (%s) has occupied the writer for %d s: %s"
-                  .formatted(
-                      id, client, statement.number("running_ms") / 1_000, statement.text("sql")),
+                  .formatted(id, client, statement.runningMillis() / 1_000, statement.sql()),
               "stop it with `verdigris statements cancel "
                   + id
                   + "`, and set limits.write_timeout_secs");

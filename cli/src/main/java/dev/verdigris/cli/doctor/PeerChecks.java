@@ -1,12 +1,17 @@
 package dev.verdigris.cli.doctor;
 
 import dev.verdigris.admin.HostReply;
-import dev.verdigris.admin.JsonFields;
+import dev.verdigris.admin.LagReply;
+import dev.verdigris.admin.MembershipCounters;
+import dev.verdigris.admin.StatsReply;
+import dev.verdigris.admin.UnreachablePeerReply;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Checks a node's connections, membership, clock and replication lag.
 final class PeerChecks {
@@ -26,52 +31,52 @@ final class PeerChecks {
     this.names = names;
   }
 
-  /// @param stats the response to `"Stats"`
   /// @param lags the response to `{"Cluster":"Lag"}`: this node's lag, followed by each member's
-  /// @param unreached the response to `{"Cluster":"Unreached"}`
   static List<Finding> examine(
-      AdminResponse stats,
-      List<AdminResponse> lags,
-      List<AdminResponse> unreached,
+      StatsReply stats,
+      List<LagReply> lags,
+      List<UnreachablePeerReply> unreached,
       HostNames names) {
     var checks = new PeerChecks(names);
     checks.checkConnections(stats, liveMembersFirst(unreached, lags));
-    checks.checkMembership(stats.at("membership"));
-    checks.checkClocks(stats.at("clocks"));
-    checks.checkOwnLag(stats.number("peers"), lags.getFirst());
-    lags.stream()
-        .skip(1)
-        .filter(lag -> !lag.at("seconds").isNull() && lag.real("seconds") >= BEHIND_SECONDS_MIN)
+    checks.checkMembership(stats.membership());
+    checks.checkClocks(stats.clocks());
+    if (lags.getFirst() instanceof LagReply.Total own) {
+      checks.checkOwnLag(stats.peers(), own);
+    }
+    peersOf(lags)
+        .filter(lag -> lag.seconds() != null && lag.seconds() >= BEHIND_SECONDS_MIN)
         .limit(REPORTED_PEERS_MAX)
         .forEach(checks::reportPeerLag);
-    checks.checkRetention(stats.at("deletions"));
+    checks.checkRetention(stats.tombstones());
     return checks.findings;
   }
 
+  private static Stream<LagReply.OfPeer> peersOf(List<LagReply> lags) {
+    return lags.stream()
+        .flatMap(each -> each instanceof LagReply.OfPeer peer ? Stream.of(peer) : Stream.empty());
+  }
+
   /// Hosts that are gone have been unreachable for the longest, and would hide the running ones.
-  private static List<AdminResponse> liveMembersFirst(
-      List<AdminResponse> unreached, List<AdminResponse> lags) {
-    Set<String> live =
-        lags.stream()
-            .filter(lag -> lag.has("addr"))
-            .map(lag -> lag.text("addr"))
-            .collect(Collectors.toSet());
+  private static List<UnreachablePeerReply> liveMembersFirst(
+      List<UnreachablePeerReply> unreached, List<LagReply> lags) {
+    Set<String> live = peersOf(lags).map(LagReply.OfPeer::address).collect(Collectors.toSet());
     return unreached.stream()
-        .sorted(Comparator.comparing(peer -> !live.contains(peer.text("addr"))))
+        .sorted(Comparator.comparing(peer -> !live.contains(peer.address())))
         .toList();
   }
 
-  private void checkConnections(AdminResponse stats, List<AdminResponse> unreached) {
-    List<AdminResponse> lasting =
-        unreached.stream().filter(peer -> peer.number("seconds") >= UNREACHED_SECONDS_MIN).toList();
-    for (AdminResponse peer : lasting.stream().limit(REPORTED_PEERS_MAX).toList()) {
+  private void checkConnections(StatsReply stats, List<UnreachablePeerReply> unreached) {
+    List<UnreachablePeerReply> lasting =
+        unreached.stream().filter(peer -> peer.seconds() >= UNREACHED_SECONDS_MIN).toList();
+    for (UnreachablePeerReply peer : lasting.stream().limit(REPORTED_PEERS_MAX).toList()) {
       findings.add(
           Finding.fault(
-              names.at(peer.text("addr"))
+              names.at(peer.address())
                   + " has been unreachable for "
-                  + peer.number("seconds")
+                  + peer.seconds()
                   + " s: "
-                  + peer.text("why"),
+                  + peer.reason(),
               "check that the peer is running, that UDP and TCP are allowed to its port, and that"
                   + " both nodes have certificates from the same CA; if the peer is gone for"
                   + " good, wait until the cluster forgets it, or retire it now with `verdigris"
@@ -87,9 +92,7 @@ final class PeerChecks {
                   "more peers are unreachable"),
               "list them with `verdigris members --problems`"));
     }
-    if (stats.number("peers") == 0
-        && unreached.isEmpty()
-        && stats.number("membership", "down") == 0) {
+    if (stats.peers() == 0 && unreached.isEmpty() && stats.membership().down() == 0) {
       findings.add(
           Finding.notice(
               "the node has no known peers",
@@ -97,10 +100,10 @@ final class PeerChecks {
     }
   }
 
-  private void checkMembership(AdminResponse members) {
+  private void checkMembership(MembershipCounters members) {
 
-    long down = members.number("missed"); // excludes members that left gracefully
-    boolean isIsolated = down > 0 && members.number("alive") == 0;
+    long down = members.failed(); // excludes members that left gracefully
+    boolean isIsolated = down > 0 && members.alive() == 0;
     if (isIsolated) {
       findings.add(
           Finding.fault(
@@ -124,9 +127,8 @@ final class PeerChecks {
               "check the log, memory and network there; this finding ends after 2 stable minutes"));
     }
     // Probes of members that are gone also raise the score, although this node is not slow.
-    boolean hasLostAllMembers =
-        members.number("alive") == 0 && members.number("suspected") + members.number("down") > 0;
-    if (members.number("health") >= 3 && !hasLostAllMembers) {
+    boolean hasLostAllMembers = members.alive() == 0 && members.suspected() + members.down() > 0;
+    if (members.health() >= 3 && !hasLostAllMembers) {
       findings.add(
           Finding.fault(
               "this node responds too slowly to its peers",
@@ -140,40 +142,40 @@ final class PeerChecks {
         + (down.isEmpty() ? "" : ": " + Finding.some(down));
   }
 
-  private void checkClocks(AdminResponse clocks) {
-    if (clocks.flag("ours_unset") || clocks.flag("ours_wrong")) {
+  private void checkClocks(StatsReply.Clocks clocks) {
+    if (clocks.isLocalUnset() || clocks.isLocalSkewed()) {
       findings.add(
           Finding.fault(
               "the clock of this host is wrong: "
-                  + (clocks.flag("ours_unset")
+                  + (clocks.isLocalUnset()
                       ? "it was never set"
                       : "it differs from the clocks of most other nodes"),
               "synchronize the clock with NTP (`timedatectl`)"));
-    } else if (clocks.number("ahead") + clocks.number("behind") > 0) {
-      List<String> actors = JsonFields.texts(clocks.json(), "actors");
+    } else if (clocks.ahead() + clocks.behind() > 0) {
+      List<String> actors = Objects.requireNonNullElse(clocks.actors(), List.of());
       List<String> skewed = names.matching(host -> actors.contains(host.id()));
       findings.add(
           Finding.fault(
               "peer clocks differ from this node's by more than 10 s: "
-                  + clocks.number("ahead")
+                  + clocks.ahead()
                   + " ahead, "
-                  + clocks.number("behind")
+                  + clocks.behind()
                   + " behind"
                   + (skewed.isEmpty() ? "" : " (" + Finding.some(skewed) + ")"),
               "synchronize their clocks with NTP"));
     }
   }
 
-  private void checkOwnLag(long peers, AdminResponse ownLag) {
-    if (ownLag.number("versions") > 0 && ownLag.real("seconds") >= BEHIND_SECONDS_MIN) {
+  private void checkOwnLag(long peers, LagReply.Total ownLag) {
+    if (ownLag.versions() > 0 && ownLag.seconds() >= BEHIND_SECONDS_MIN) {
       findings.add(
           Finding.fault(
               "this node is behind: "
-                  + ownLag.number("versions")
+                  + ownLag.versions()
                   + " versions from "
-                  + ownLag.number("actors")
+                  + ownLag.actors()
                   + " actors have been missing for "
-                  + Math.round(ownLag.real("seconds"))
+                  + Math.round(ownLag.seconds())
                   + " s",
               peers == 0
                   ? "the node has no peers; fix its connectivity first"
@@ -182,26 +184,24 @@ final class PeerChecks {
     }
   }
 
-  private void reportPeerLag(AdminResponse peer) {
+  private void reportPeerLag(LagReply.OfPeer peer) {
     findings.add(
         Finding.notice(
-            peer.text(peer.has("name") ? "name" : "addr")
+            Objects.requireNonNullElse(peer.name(), peer.address())
                 + " is "
-                + peer.number("versions")
+                + peer.versions()
                 + " versions behind this node and has been lagging for "
-                + Math.round(peer.real("seconds"))
+                + Math.round(Objects.requireNonNull(peer.seconds()))
                 + " s",
             "run `verdigris doctor` on that node"));
   }
 
-  private void checkRetention(AdminResponse deletions) {
-    if (deletions.has("keeps_growing") && deletions.flag("keeps_growing")) {
+  private void checkRetention(StatsReply.Tombstones deletions) {
+    if (deletions.keepsGrowing()) {
       findings.add(
           Finding.notice(
               "tables without a retention keep the tombstones of "
-                  + (deletions.has("without_retention")
-                      ? deletions.number("without_retention") + " "
-                      : "")
+                  + (deletions.withoutRetention() != null ? deletions.withoutRetention() + " " : "")
                   + "deleted rows forever",
               "set reaper.retention to more than your longest outage, such as \"30d\", on one node"
                   + " and run `verdigris reload` (docs/operations/tombstones.md)"));

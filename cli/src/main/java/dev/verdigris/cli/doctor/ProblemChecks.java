@@ -1,5 +1,6 @@
 package dev.verdigris.cli.doctor;
 
+import dev.verdigris.admin.ProblemReply;
 import dev.verdigris.node.status.ProblemCode;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,13 +10,12 @@ import java.util.stream.Stream;
 final class ProblemChecks {
   private ProblemChecks() {}
 
-  /// @param problems the response to `"Problems"`
-  static List<Finding> examine(List<AdminResponse> problems) {
+  static List<Finding> examine(List<ProblemReply> problems) {
     var findings = new ArrayList<Finding>();
-    for (AdminResponse problem : problems) {
-      String text = problem.text("message") + " (" + problem.text("code") + ")";
+    for (ProblemReply problem : problems) {
+      String text = problem.message() + " (" + problem.code() + ")";
       Stream.of(ProblemCode.values())
-          .filter(code -> code.code().equals(problem.text("code")))
+          .filter(code -> code.code().equals(problem.code()))
           .findFirst()
           .map(code -> findings(code, text))
           .orElse(List.of(Finding.fault(text, "see docs/operations/monitoring.md")))
@@ -25,23 +25,23 @@ final class ProblemChecks {
   }
 
   /// Leaves out the problems that a check of the host's files has already found.
-  static List<AdminResponse> notAmong(List<Finding> findings, List<AdminResponse> problems) {
+  static List<ProblemReply> notAmong(List<Finding> findings, List<ProblemReply> problems) {
     List<String> found = findings.stream().map(Finding::problem).toList();
-    return problems.stream().filter(each -> !found.contains(each.text("message"))).toList();
+    return problems.stream().filter(each -> !found.contains(each.message())).toList();
   }
 
   /// Returns whether the other admin requests could hang or fail because of one of these problems.
-  static boolean preventsOtherChecks(List<AdminResponse> problems) {
+  static boolean preventsOtherChecks(List<ProblemReply> problems) {
     List<String> codes =
         List.of(
             ProblemCode.CORRUPT_DATABASE.code(),
             ProblemCode.WRITER_STALLED.code(),
             ProblemCode.EVENT_LOOP_STALLED.code());
-    return problems.stream().anyMatch(problem -> codes.contains(problem.text("code")));
+    return problems.stream().anyMatch(problem -> codes.contains(problem.code()));
   }
 
-  static boolean has(List<AdminResponse> problems, ProblemCode code) {
-    return problems.stream().anyMatch(problem -> problem.text("code").equals(code.code()));
+  static boolean has(List<ProblemReply> problems, ProblemCode code) {
+    return problems.stream().anyMatch(problem -> problem.code().equals(code.code()));
   }
 
   private static List<Finding> findings(ProblemCode code, String text) {

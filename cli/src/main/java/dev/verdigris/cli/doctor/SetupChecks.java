@@ -1,6 +1,8 @@
 package dev.verdigris.cli.doctor;
 
-import dev.verdigris.admin.JsonFields;
+import dev.verdigris.admin.MemberReply;
+import dev.verdigris.admin.SchemaStateReply;
+import dev.verdigris.pki.CertifiedNodeReply;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.OpenMode;
 import dev.verdigris.sqlite.SqliteException;
@@ -19,14 +21,12 @@ final class SetupChecks {
   private SetupChecks() {}
 
   /// Only members with service discovery have a name and state their release.
-  ///
-  /// @param members the response to `{"Cluster":"Members"}`
-  static List<Finding> releases(String own, List<AdminResponse> members) {
+  static List<Finding> releases(String own, List<MemberReply> members) {
     var others = new TreeMap<String, List<String>>();
-    for (AdminResponse member : members) {
-      String release = member.has("release") ? member.text("release") : "0.5.0 or earlier";
-      if (member.has("name") && !release.equals(own)) {
-        others.computeIfAbsent(release, _ -> new ArrayList<>()).add(member.text("name"));
+    for (MemberReply member : members) {
+      String release = member.release() != null ? member.release() : "0.5.0 or earlier";
+      if (member.name() != null && !release.equals(own)) {
+        others.computeIfAbsent(release, _ -> new ArrayList<>()).add(member.name());
       }
     }
     if (others.isEmpty()) {
@@ -43,14 +43,13 @@ final class SetupChecks {
                 + " members` lists them"));
   }
 
-  /// @param certified the response to `{"Pki":"ListNodes"}`
-  static List<Finding> signers(List<AdminResponse> certified) {
-    List<AdminResponse> nodes = certified.stream().filter(each -> !each.flag("revoked")).toList();
-    List<AdminResponse> signers = nodes.stream().filter(each -> each.flag("signer")).toList();
+  static List<Finding> signers(List<CertifiedNodeReply> certified) {
+    List<CertifiedNodeReply> nodes = certified.stream().filter(each -> !each.isRevoked()).toList();
+    List<CertifiedNodeReply> signers = nodes.stream().filter(CertifiedNodeReply::isSigner).toList();
     return nodes.size() > 1 && signers.size() == 1
         ? List.of(
             Finding.notice(
-                signers.getFirst().text("name")
+                signers.getFirst().name()
                     + " is the only signer; without it, no host can join and no certificate is"
                     + " renewed",
                 "run `verdigris ca add-signer --ca-key FILE` on another host"
@@ -59,10 +58,8 @@ final class SetupChecks {
   }
 
   /// Ignores virtual tables, which cannot replicate.
-  ///
-  /// @param schema the response to `{"Schema":"State"}`
-  static List<Finding> localTables(Path database, AdminResponse schema) {
-    Set<String> replicated = JsonFields.entries(schema.at("origins").json()).keySet();
+  static List<Finding> localTables(Path database, SchemaStateReply schema) {
+    Set<String> replicated = schema.origins().keySet();
     var local = new ArrayList<String>();
     try (Connection connection = Connection.open(database, OpenMode.READ_ONLY);
         Statement tables =

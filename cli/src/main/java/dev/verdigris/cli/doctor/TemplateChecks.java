@@ -1,22 +1,22 @@
 package dev.verdigris.cli.doctor;
 
+import dev.verdigris.templates.component.TemplateReply;
 import java.util.List;
 
 /// Checks that the files which a node renders from templates are up to date.
 public final class TemplateChecks {
   private TemplateChecks() {}
 
-  /// @param status the response to `{"Templates":"Status"}`
-  public static List<Finding> examine(AdminResponse status) {
-    return status.list().stream()
-        .filter(template -> template.has("problem"))
+  public static List<Finding> examine(List<TemplateReply> templates) {
+    return templates.stream()
+        .filter(template -> template.problem() != null)
         .map(
             template ->
                 Finding.fault(
                     "the file "
-                        + template.text("target")
+                        + template.target()
                         + " cannot be updated from its template: "
-                        + template.text("problem"),
+                        + template.problem(),
                     "fix the reported problem; the node retries automatically"))
         .toList();
   }

@@ -1,6 +1,7 @@
 package dev.verdigris.cli.doctor;
 
 import dev.verdigris.access.User;
+import dev.verdigris.agent.users.UserReply;
 import java.util.List;
 
 /// Lists the users whose leaked token could redirect any traffic.
@@ -9,14 +10,12 @@ final class UserChecks {
 
   private UserChecks() {}
 
-  /// @param users the responses to `{"User":"List"}`
-  static List<Finding> examine(List<AdminResponse> users) {
+  static List<Finding> examine(List<UserReply> users) {
     String hostAdmin = User.ofBearerToken("").name(); // Every host has one, for its own commands.
     List<String> broad =
         users.stream()
-            .filter(
-                user -> user.has("influences_all_services") && !user.text("name").equals(hostAdmin))
-            .map(user -> user.text("name") + " (" + user.text("influences_all_services") + ")")
+            .filter(user -> user.influenceOnAllServices() != null && !user.name().equals(hostAdmin))
+            .map(user -> user.name() + " (" + user.influenceOnAllServices() + ")")
             .toList();
     return broad.isEmpty()
         ? List.of()

@@ -29,7 +29,10 @@ import picocli.CommandLine.Parameters;
     description = "Read, write, recover, export and import the keys of the KV store.",
     subcommands = KvRecoverCommand.class)
 public final class KvCommand extends CommandGroup {
-  static final List<ListColumn> DELETED_COLUMNS = ListColumn.fields("deleted_at", "key");
+  static final List<ListColumn<DeletedKeysRequest.Reply>> DELETED_COLUMNS =
+      List.of(
+          new ListColumn<>("deleted_at", each -> each.deletedAt().toString()),
+          new ListColumn<>("key", DeletedKeysRequest.Reply::key));
 
   KvCommand() {}
 
@@ -138,7 +141,9 @@ public final class KvCommand extends CommandGroup {
     if (isDeleted) {
       printList(
           DELETED_COLUMNS,
-          ask(new DeletedKeysRequest(DeletedKeysRequest.Action.LIST, normalized, true, null)),
+          fetch(
+              new DeletedKeysRequest(DeletedKeysRequest.Action.LIST, normalized, true, null),
+              DeletedKeysRequest.Reply::fromJson),
           "this node has no record of such a deletion");
     } else {
       table().forEachKey(normalized, key -> printLine(TerminalText.visible(key)));

@@ -76,13 +76,14 @@ final class KvRecoverCommand extends CliCommand implements Runnable {
 
   private long fromNode(String normalized) {
     Instant start = since == null ? null : parseSince(since);
-    List<@Nullable Object> keys =
-        ask(
+    List<DeletedKeysRequest.Reply> keys =
+        fetch(
             new DeletedKeysRequest(
                 isDryRun ? DeletedKeysRequest.Action.LIST : DeletedKeysRequest.Action.RECOVER,
                 normalized,
                 isPrefix,
-                start));
+                start),
+            DeletedKeysRequest.Reply::fromJson);
     if (!keys.isEmpty()) {
       printList(KvCommand.DELETED_COLUMNS, keys, "");
     }

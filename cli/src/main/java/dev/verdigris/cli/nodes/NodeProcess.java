@@ -3,7 +3,7 @@ package dev.verdigris.cli.nodes;
 import dev.verdigris.admin.AdminRequest;
 import dev.verdigris.admin.BasicCommand;
 import dev.verdigris.admin.DigestReply;
-import dev.verdigris.admin.JsonFields;
+import dev.verdigris.admin.StatsReply;
 import dev.verdigris.admin.SyncStateReply;
 import dev.verdigris.client.AdminClient;
 import dev.verdigris.client.ClientException;
@@ -187,7 +187,7 @@ public final class NodeProcess {
   /// Fetches the node's statistics and sync state.
   public NodeStatus status() {
     return new NodeStatus(
-        JsonFields.entries(sendAdminRequest(BasicCommand.STATS).getFirst()),
+        StatsReply.fromJson(sendAdminRequest(BasicCommand.STATS).getFirst()),
         SyncStateReply.fromJson(sendAdminRequest(BasicCommand.SYNC_STATE).getFirst()));
   }
 
@@ -199,7 +199,7 @@ public final class NodeProcess {
   ///
   /// @throws ClientException if the node is unreachable
   public int peers() {
-    return (int) JsonFields.number(sendAdminRequest(BasicCommand.STATS).getFirst(), "peers");
+    return (int) StatsReply.fromJson(sendAdminRequest(BasicCommand.STATS).getFirst()).peers();
   }
 
   /// Kills the process with SIGKILL, so that it cannot clean up.

@@ -1,6 +1,6 @@
 package dev.verdigris.cli.nodes;
 
-import dev.verdigris.admin.JsonFields;
+import dev.verdigris.admin.StatsReply;
 import dev.verdigris.admin.SyncStateReply;
 import java.util.Map;
 
@@ -8,15 +8,15 @@ import java.util.Map;
 ///
 /// @param stats the counters since the process started, by group
 /// @param sync the versions that the node has of each actor
-public record NodeStatus(Map<?, ?> stats, SyncStateReply sync) {
+public record NodeStatus(StatsReply stats, SyncStateReply sync) {
   /// Returns the number of changesets that the node received and forwarded.
   public long relayed() {
-    return JsonFields.number(stats.get("broadcast"), "relayed");
+    return stats.broadcast().relayed();
   }
 
   /// Returns the number of changesets that were broadcast to the node although it already had them.
   public long duplicates() {
-    return JsonFields.number(stats.get("broadcast"), "duplicates");
+    return stats.broadcast().duplicates();
   }
 
   /// Returns the highest known version of each actor.

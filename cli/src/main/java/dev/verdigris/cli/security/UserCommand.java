@@ -2,7 +2,7 @@ package dev.verdigris.cli.security;
 
 import dev.verdigris.access.TokenHash;
 import dev.verdigris.access.User;
-import dev.verdigris.admin.JsonFields;
+import dev.verdigris.agent.users.UserReply;
 import dev.verdigris.agent.users.UserRequest;
 import dev.verdigris.cli.output.PrettyJson;
 import dev.verdigris.cli.support.CommandGroup;
@@ -12,9 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -210,16 +208,15 @@ public final class UserCommand extends CommandGroup {
                   "List when and through which node each user, permission and credential was"
                       + " written.")
           boolean changes) {
-    List<@Nullable Object> users = ask(new UserRequest.ListUsers());
+    var request = new UserRequest.ListUsers();
     if (json) {
-      printLine(PrettyJson.of(users));
+      printLine(PrettyJson.of(ask(request)));
     } else if (changes) {
-      printTable(
+      printRows(
           List.of("time", "node", "user", "item"),
-          changesOf(users),
-          each -> Arrays.asList(time(each), node(each), each.get("user"), each.get("item")));
+          changesOf(fetch(request, UserReply::fromJson)).stream().map(UserChange::row));
     } else {
-      printTable(
+      printRows(
           List.of(
               "name",
               "source",
@@ -230,61 +227,62 @@ public final class UserCommand extends CommandGroup {
               "credentials",
               "created",
               "changed"),
-          users,
-          UserCommand::row);
+          fetch(request, UserReply::fromJson).stream().map(UserCommand::row));
     }
   }
 
   /// Returns the changes of all users, oldest first.
-  private static List<Map<?, ?>> changesOf(List<?> users) {
-    var changes = new ArrayList<Map<?, ?>>();
-    for (Map<?, ?> user : JsonFields.objects(users)) {
-      for (Map<?, ?> change : JsonFields.objects(user.get("changes"))) {
-        Map<String, @Nullable Object> named = new HashMap<>(JsonFields.entries(change));
-        named.put("user", user.get("name"));
-        changes.add(named);
-      }
+  private static List<UserChange> changesOf(List<UserReply> users) {
+    return users.stream()
+        .flatMap(user -> user.changes().stream().map(change -> new UserChange(user.name(), change)))
+        .sorted(Comparator.comparing(each -> Objects.toString(each.change().time(), "")))
+        .toList();
+  }
+
+  private record UserChange(String user, UserReply.Change change) {
+    List<@Nullable Object> row() {
+      return Arrays.<@Nullable Object>asList(time(change), node(change), user, change.item());
     }
-    changes.sort(Comparator.comparing(each -> Objects.toString(each.get("time"), "")));
-    return changes;
   }
 
-  private static String time(Map<?, ?> change) {
-    return Objects.toString(change.get("time"), "unknown").replaceFirst("\\.\\d+Z$", "Z");
+  private static String time(UserReply.Change change) {
+    return Objects.toString(change.time(), "unknown").replaceFirst("\\.\\d+Z$", "Z");
   }
 
-  private static String node(Map<?, ?> change) {
-    return Objects.toString(change.get("node"), "unknown");
+  private static String node(UserReply.Change change) {
+    return Objects.toString(change.node(), "unknown");
   }
 
-  private static String summary(Map<?, ?> change) {
-    return change.get("time") == null
+  private static String summary(UserReply.Change change) {
+    return change.time() == null
         ? "unknown"
         : time(change) + " " + node(change).replaceFirst(" .*", "");
   }
 
-  private static List<@Nullable Object> row(Map<?, ?> user) {
-    List<Map<?, ?>> changes = JsonFields.objects(user.get("changes"));
-    int rules = JsonFields.texts(user, "policy").size();
+  private static List<@Nullable Object> row(UserReply user) {
+    List<UserReply.Change> changes = user.changes();
+    int rules = user.policy() == null ? 0 : user.policy().size();
     var tables = new ArrayList<String>();
-    JsonFields.texts(user, "read").forEach(table -> tables.add("read " + table));
-    JsonFields.texts(user, "write").forEach(table -> tables.add("write " + table));
+    if (user.read() != null && user.write() != null) {
+      user.read().forEach(table -> tables.add("read " + table));
+      user.write().forEach(table -> tables.add("write " + table));
+    }
     var credentials = new ArrayList<String>();
-    if (JsonFields.flag(user, "password")) {
+    if (user.hasPassword()) {
       credentials.add("password");
     }
-    JsonFields.texts(user, "tokens").forEach(id -> credentials.add("token " + id));
-    JsonFields.texts(user, "certificates").forEach(name -> credentials.add("certificate " + name));
+    user.tokens().forEach(id -> credentials.add("token " + id));
+    user.certificates().forEach(name -> credentials.add("certificate " + name));
     return Arrays.<@Nullable Object>asList(
-        user.get("name"),
-        user.get("source"),
-        user.get("role"),
-        JsonFields.flag(user, "register") ? "yes" : "no",
-        user.get("read") == null ? "all" : tables.isEmpty() ? "none" : String.join(", ", tables),
-        user.get("policy") == null ? "" : rules + (rules == 1 ? " rule" : " rules"),
+        user.name(),
+        user.source(),
+        user.role(),
+        user.mayRegister() ? "yes" : "no",
+        user.read() == null ? "all" : tables.isEmpty() ? "none" : String.join(", ", tables),
+        user.policy() == null ? "" : rules + (rules == 1 ? " rule" : " rules"),
         String.join(", ", credentials),
         changes.isEmpty() ? "" : summary(changes.getFirst()),
-        changes.isEmpty() ? "" : summary(changesOf(List.of(user)).getLast()));
+        changes.isEmpty() ? "" : summary(changesOf(List.of(user)).getLast().change()));
   }
 
   /// Writes to standard error, so that standard output contains only the token.

@@ -1,6 +1,7 @@
 package dev.verdigris.cli.setup;
 
 import dev.verdigris.admin.BasicCommand;
+import dev.verdigris.admin.MemberReply;
 import dev.verdigris.agent.Agent;
 import dev.verdigris.agent.AgentException;
 import dev.verdigris.cli.agent.NodeLauncher;
@@ -416,9 +417,9 @@ final class HostSetup {
   }
 
   /// Returns the running node's members, or empty if it does not respond.
-  Optional<List<@Nullable Object>> members() {
+  Optional<List<MemberReply>> members() {
     try (AdminClient admin = target.admin()) {
-      return Optional.of(BasicCommand.MEMBERS.send(admin));
+      return Optional.of(BasicCommand.MEMBERS.fetch(admin, MemberReply::fromJson));
     } catch (ClientException _) {
       return Optional.empty();
     }

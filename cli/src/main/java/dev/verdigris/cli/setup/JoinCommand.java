@@ -1,5 +1,6 @@
 package dev.verdigris.cli.setup;
 
+import dev.verdigris.admin.MemberReply;
 import dev.verdigris.agent.AgentException;
 import dev.verdigris.cli.support.CommandFailedException;
 import dev.verdigris.cli.support.GlobalOptions;
@@ -24,7 +25,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -327,9 +327,7 @@ public final class JoinCommand implements Callable<Integer> {
   }
 
   /// A node lists the members of its previous run at once, each with up to one stored round-trip time.
-  private static boolean hasResponded(@Nullable Object member) {
-    return member instanceof Map<?, ?> fields
-        && fields.get("rtts") instanceof List<?> roundTrips
-        && roundTrips.size() > 1;
+  private static boolean hasResponded(MemberReply member) {
+    return member.roundTripMillis() != null && member.roundTripMillis().size() > 1;
   }
 }

@@ -5,10 +5,13 @@ import dev.verdigris.cli.support.ListColumn;
 import dev.verdigris.cli.support.ListFormat;
 import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.pki.JoinToken;
+import dev.verdigris.pki.JoinTokenReply;
 import dev.verdigris.pki.PkiException;
 import dev.verdigris.pki.PkiRequest;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -59,8 +62,14 @@ public final class JoinTokenCommand extends CommandGroup {
   void list(@Mixin ListFormat format) {
     sendAndPrintList(
         new PkiRequest.ListTokens(),
+        JoinTokenReply::fromJson,
         format,
-        ListColumn.fields("id", "expires", "uses_left", "replace", "signer"),
+        List.of(
+            new ListColumn<>("id", JoinTokenReply::id),
+            new ListColumn<>("expires", JoinTokenReply::expires),
+            new ListColumn<>("uses_left", token -> Objects.toString(token.usesLeft(), "unlimited")),
+            new ListColumn<>("replace", JoinTokenReply::replaces),
+            new ListColumn<>("signer", JoinTokenReply::addsSigners)),
         "no join token is active");
   }
 

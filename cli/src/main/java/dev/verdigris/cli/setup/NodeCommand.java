@@ -1,16 +1,16 @@
 package dev.verdigris.cli.setup;
 
 import dev.verdigris.admin.AdminCommand;
-import dev.verdigris.admin.JsonFields;
 import dev.verdigris.cli.support.CommandGroup;
 import dev.verdigris.cli.support.Hosts;
 import dev.verdigris.cli.support.ListColumn;
 import dev.verdigris.cli.support.ListFormat;
 import dev.verdigris.cli.support.NodeStop;
 import dev.verdigris.discovery.admin.ServiceRequest;
+import dev.verdigris.pki.CertifiedNodeReply;
 import dev.verdigris.pki.PkiRequest;
-import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -30,17 +30,21 @@ public final class NodeCommand extends CommandGroup {
     }
     var states = new HashMap<String, String>();
     Hosts.ifAvailable(target()).forEach(host -> states.put(host.name(), host.state()));
-    var columns = new ArrayList<>(ListColumn.fields("name", "addr"));
-    // A revoked node may have a successor with the same name.
-    columns.add(
-        new ListColumn(
-            "state",
-            node ->
-                JsonFields.flag(node, "revoked")
-                    ? "revoked"
-                    : states.getOrDefault(JsonFields.text(node, "name"), "unknown")));
-    columns.addAll(ListColumn.fields("signer", "expires", "id"));
-    printList(columns, ask(new PkiRequest.ListNodes()), "no certificate is known yet");
+    List<ListColumn<CertifiedNodeReply>> columns =
+        List.of(
+            new ListColumn<>("name", CertifiedNodeReply::name),
+            new ListColumn<>("addr", CertifiedNodeReply::address),
+            // A revoked node may have a successor with the same name.
+            new ListColumn<>(
+                "state",
+                node -> node.isRevoked() ? "revoked" : states.getOrDefault(node.name(), "unknown")),
+            new ListColumn<>("signer", CertifiedNodeReply::isSigner),
+            new ListColumn<>("expires", CertifiedNodeReply::expires),
+            new ListColumn<>("id", CertifiedNodeReply::id));
+    printList(
+        columns,
+        fetch(new PkiRequest.ListNodes(), CertifiedNodeReply::fromJson),
+        "no certificate is known yet");
   }
 
   @Command(

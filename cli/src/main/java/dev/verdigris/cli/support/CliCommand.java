@@ -1,7 +1,7 @@
 package dev.verdigris.cli.support;
 
+import dev.verdigris.admin.AdminReply;
 import dev.verdigris.admin.AdminRequest;
-import dev.verdigris.admin.JsonFields;
 import dev.verdigris.cli.output.Terminal;
 import dev.verdigris.cli.sql.Format;
 import dev.verdigris.cli.sql.RowPrinter;
@@ -10,7 +10,6 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -71,14 +70,6 @@ public abstract class CliCommand {
     }
   }
 
-  /// Prints JSON objects as a table.
-  protected final void printTable(
-      List<String> columns,
-      @Nullable Object objects,
-      Function<Map<?, ?>, List<@Nullable Object>> toRow) {
-    printRows(columns, JsonFields.objects(objects).stream().map(toRow));
-  }
-
   protected final void printRows(List<String> columns, Stream<List<@Nullable Object>> rows) {
     RowPrinter table = Format.TABLE.printer(out(), true);
     table.columns(columns);
@@ -87,16 +78,16 @@ public abstract class CliCommand {
     out().flush();
   }
 
-  /// Prints JSON objects as a table, or `emptyMessage` if there are none.
-  protected final void printList(
-      List<ListColumn> columns, @Nullable Object objects, String emptyMessage) {
-    if (JsonFields.objects(objects).isEmpty()) {
+  /// Prints a table, or `emptyMessage` if it has no rows.
+  protected final <R> void printList(
+      List<ListColumn<R>> columns, List<R> rows, String emptyMessage) {
+    if (rows.isEmpty()) {
       printNotice("verdigris: " + emptyMessage);
     } else {
-      printTable(
+      printRows(
           columns.stream().map(ListColumn::heading).toList(),
-          objects,
-          row -> columns.stream().<@Nullable Object>map(each -> each.cell(row)).toList());
+          rows.stream()
+              .map(row -> columns.stream().<@Nullable Object>map(each -> each.cell(row)).toList()));
     }
   }
 
@@ -113,6 +104,14 @@ public abstract class CliCommand {
   protected final List<@Nullable Object> ask(AdminRequest request) {
     try (AdminClient admin = target().admin()) {
       return request.send(admin);
+    }
+  }
+
+  /// Sends a request to the admin socket and [reads its replies][AdminRequest#fetch].
+  protected final <R extends AdminReply> List<R> fetch(
+      AdminRequest request, Function<Object, R> reader) {
+    try (AdminClient admin = target().admin()) {
+      return request.fetch(admin, reader);
     }
   }
 
@@ -134,20 +133,18 @@ public abstract class CliCommand {
   /// like [#send].
   ///
   /// @param emptyMessage the hint to print if there are none
-  protected final void sendAndPrintList(
-      AdminRequest request, ListFormat format, List<ListColumn> columns, String emptyMessage) {
+  protected final <R extends AdminReply> void sendAndPrintList(
+      AdminRequest request,
+      Function<Object, R> reader,
+      ListFormat format,
+      List<ListColumn<R>> columns,
+      String emptyMessage) {
     if (format.isTable()) {
-      var rows = new ArrayList<Map<?, ?>>();
+
       var notes = new ArrayList<String>();
       try (AdminClient admin = target().admin()) {
-        request.send(
-            admin,
-            notes::add,
-            value ->
-                rows.addAll(
-                    value instanceof Map<?, ?> row ? List.of(row) : JsonFields.objects(value)));
+        printList(columns, request.fetch(admin, notes::add, reader), emptyMessage);
       }
-      printList(columns, rows, emptyMessage);
       notes.forEach(note -> printNotice("verdigris: " + note));
     } else if (!send(request)) {
       printHint("verdigris: " + emptyMessage);

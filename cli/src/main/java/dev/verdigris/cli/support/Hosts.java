@@ -14,7 +14,7 @@ public final class Hosts {
   /// so this opens its own.
   public static List<HostReply> ifAvailable(Target target) {
     try (AdminClient admin = target.admin()) {
-      return BasicCommand.HOSTS.send(admin).stream().map(HostReply::fromJson).toList();
+      return BasicCommand.HOSTS.fetch(admin, HostReply::fromJson);
     } catch (ClientException _) {
       return List.of();
     }

@@ -12,6 +12,7 @@ import dev.verdigris.templates.Renderer;
 import dev.verdigris.templates.Rendering;
 import dev.verdigris.templates.Template;
 import dev.verdigris.templates.TemplateException;
+import dev.verdigris.templates.component.TemplateReply;
 import dev.verdigris.templates.component.TemplatesComponent;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -107,8 +108,13 @@ public final class TemplateCommand extends CliCommand implements Callable<Intege
   void status(@Mixin ListFormat format) {
     sendAndPrintList(
         TemplatesComponent.STATUS,
+        TemplateReply::fromJson,
         format,
-        ListColumn.fields("target", "state", "written_at", "problem"),
+        List.of(
+            new ListColumn<>("target", TemplateReply::target),
+            new ListColumn<>("state", TemplateReply::state),
+            new ListColumn<>("written_at", TemplateReply::writtenAt),
+            new ListColumn<>("problem", TemplateReply::problem)),
         "the configuration has no template");
   }
 

@@ -2,6 +2,7 @@ package dev.verdigris.cli.discovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.verdigris.discovery.admin.ExplanationReply;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Instant;
@@ -25,7 +26,8 @@ class ExplanationPrinterTest {
     Map<String, Object> instance =
         Map.of("id", id, "node", "c", "reason", "passing", "observations", List.of(observation));
     var text = new StringWriter();
-    new ExplanationPrinter(new PrintWriter(text), NOW).print(List.of(instance));
+    new ExplanationPrinter(new PrintWriter(text), NOW)
+        .print(List.of(ExplanationReply.fromJson(instance)));
     return text.toString().lines().toList();
   }
 

@@ -8,6 +8,7 @@ import dev.verdigris.agent.Agent;
 import dev.verdigris.cli.Cli;
 import dev.verdigris.config.Config;
 import dev.verdigris.config.ConfigException;
+import dev.verdigris.discovery.admin.InstanceReply;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -142,7 +143,7 @@ class ServiceCommandTest {
   void listDoesNotCallALastKnownInstancePassing() {
     var instance = Map.of("status", "passing", "evidence", "last_known", "reason", "why");
 
-    assertThat(ServiceCommand.row(instance)).endsWith("last known", "why");
+    assertThat(ServiceCommand.row(InstanceReply.fromJson(instance))).endsWith("last known", "why");
   }
 
   @Test

@@ -2,6 +2,7 @@ package dev.verdigris.cli.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.verdigris.admin.ProblemReply;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -22,7 +23,7 @@ class ProblemChecksTest {
     "isolated, NOTICE, false"
   })
   void reportsAProblemWithItsCode(String code, Finding.Level level, boolean endsTheExamination) {
-    var problems = List.of(new AdminResponse(Map.of("code", code, "message", "the cause")));
+    var problems = List.of(ProblemReply.fromJson(Map.of("code", code, "message", "the cause")));
     assertThat(ProblemChecks.examine(problems))
         .singleElement()
         .returns(level, Finding::level)
@@ -32,7 +33,7 @@ class ProblemChecksTest {
 
   @Test
   void pointsToTheManualForARowThatTheLogCannotName() {
-    var problem = new AdminResponse(Map.of("code", "row_too_large", "message", "the cause"));
+    var problem = ProblemReply.fromJson(Map.of("code", "row_too_large", "message", "the cause"));
     assertThat(ProblemChecks.examine(List.of(problem)).toString())
         .contains("Large rows")
         .doesNotContain("log");

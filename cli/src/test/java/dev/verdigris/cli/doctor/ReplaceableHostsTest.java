@@ -2,6 +2,9 @@ package dev.verdigris.cli.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.verdigris.admin.MembershipStateReply;
+import dev.verdigris.admin.UnreachablePeerReply;
+import dev.verdigris.pki.CertifiedNodeReply;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -12,12 +15,13 @@ class ReplaceableHostsTest {
   private static final String PEER = "192.0.2.9:8787";
   private static final String OTHER = "192.0.2.1:8787";
 
-  private static AdminResponse member(String address, String state) {
-    return new AdminResponse(Map.of("id", Map.of("addr", address), "state", state));
+  private static MembershipStateReply member(String address, String state) {
+    return MembershipStateReply.fromJson(Map.of("id", Map.of("addr", address), "state", state));
   }
 
-  private static AdminResponse certificate(String address, boolean isUnattended) {
-    return new AdminResponse(Map.of("addr", address, "revoked", false, "unattended", isUnattended));
+  private static CertifiedNodeReply certificate(String address, boolean isUnattended) {
+    return CertifiedNodeReply.fromJson(
+        Map.of("addr", address, "revoked", false, "unattended", isUnattended));
   }
 
   @ParameterizedTest
@@ -38,7 +42,7 @@ class ReplaceableHostsTest {
     if (!state.equals("forgotten")) {
       members.add(member(PEER, state));
     }
-    List<AdminResponse> certified =
+    List<CertifiedNodeReply> certified =
         switch (certificate) {
           case "unmanaged" -> List.of();
           case "expired" -> List.of(certificate(OTHER, false));
@@ -47,7 +51,8 @@ class ReplaceableHostsTest {
                   certificate(OTHER, false), certificate(PEER, certificate.equals("unattended")));
         };
     var hosts = new ReplaceableHosts(members, certified);
-    var peer = new AdminResponse(Map.of("addr", PEER, "why", "no response", "seconds", 70L));
+    var peer =
+        UnreachablePeerReply.fromJson(Map.of("addr", PEER, "why", "no response", "seconds", 70L));
 
     assertThat(hosts.contains(peer)).isEqualTo(isReplaceable);
     assertThat(hosts.examine(List.of(peer), new HostNames(List.of())))

@@ -3,11 +3,20 @@ package dev.verdigris.cli.doctor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.admin.BasicCommand;
+import dev.verdigris.admin.ComponentStats;
 import dev.verdigris.admin.HostReply;
+import dev.verdigris.admin.LagReply;
+import dev.verdigris.admin.LiveQueryReply;
+import dev.verdigris.admin.SchemaStateReply;
+import dev.verdigris.admin.StatsReply;
+import dev.verdigris.admin.StatusReply;
+import dev.verdigris.admin.UnreachablePeerReply;
 import dev.verdigris.agent.Agent;
 import dev.verdigris.backup.component.LatestBackup;
 import dev.verdigris.client.AdminClient;
 import dev.verdigris.config.Config;
+import dev.verdigris.templates.component.TemplateReply;
+import dev.verdigris.templates.component.TemplatesComponent;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -95,12 +104,13 @@ class RulesTest {
   }
 
   private static List<Finding> peers(
-      Object stats, List<AdminResponse> lags, List<AdminResponse> unreached) {
-    return PeerChecks.examine(new AdminResponse(stats), lags, unreached, new HostNames(List.of()));
+      Object stats, List<LagReply> lags, List<UnreachablePeerReply> unreached) {
+    return PeerChecks.examine(
+        StatsReply.fromJson(stats), lags, unreached, new HostNames(List.of()));
   }
 
   private static List<Finding> peers(Object stats) {
-    return peers(stats, List.of(new AdminResponse(send("{\"Cluster\":\"Lag\"}"))), List.of());
+    return peers(stats, List.of(LagReply.fromJson(send("{\"Cluster\":\"Lag\"}"))), List.of());
   }
 
   private static void assertFound(List<Finding> findings, String problem) {
@@ -143,7 +153,7 @@ class RulesTest {
   }
 
   private static List<Finding> recent(Object stats) {
-    return RecentChecks.examine(new AdminResponse(stats));
+    return RecentChecks.examine(StatsReply.fromJson(stats));
   }
 
   @Test
@@ -176,8 +186,8 @@ class RulesTest {
 
   private static List<Finding> withHost(Object stats, Object host) {
     return PeerChecks.examine(
-        new AdminResponse(stats),
-        List.of(new AdminResponse(BEHIND)),
+        StatsReply.fromJson(stats),
+        List.of(LagReply.fromJson(BEHIND)),
         List.of(),
         new HostNames(List.of(HostReply.fromJson(host))));
   }
@@ -199,26 +209,29 @@ class RulesTest {
 
   @Test
   void reportsLaggingAndUnreachableNodes() {
-    var self = new AdminResponse(BEHIND);
-    var peer = new AdminResponse(Map.of("addr", "192.0.2.7:8787", "versions", 5L, "seconds", 60.0));
+    var self = LagReply.fromJson(BEHIND);
+    var peer = LagReply.fromJson(Map.of("addr", "192.0.2.7:8787", "versions", 5L, "seconds", 60.0));
     assertFound(peers(send("\"Stats\""), List.of(self), List.of()), "this node is behind");
     assertFound(peers(send("\"Stats\""), List.of(self, peer), List.of()), "192.0.2.7:8787");
     var unreachable =
-        new AdminResponse(Map.of("addr", "192.0.2.9:8787", "why", "no answer", "seconds", 70L));
+        UnreachablePeerReply.fromJson(
+            Map.of("addr", "192.0.2.9:8787", "why", "no answer", "seconds", 70L));
     assertFound(peers(send("\"Stats\""), List.of(self), List.of(unreachable)), "no answer");
   }
 
   @Test
   void unreachableLiveMemberIsReportedBeforeAThousandFormerHosts() {
-    var lags = new ArrayList<>(List.of(new AdminResponse(send("{\"Cluster\":\"Lag\"}"))));
-    var unreached = new ArrayList<AdminResponse>();
+    var lags = new ArrayList<>(List.of(LagReply.fromJson(send("{\"Cluster\":\"Lag\"}"))));
+    var unreached = new ArrayList<UnreachablePeerReply>();
     for (int port = 1; port <= 1_000; port++) {
-      lags.add(new AdminResponse(Map.of("addr", "192.0.2.1:" + port, "seconds", 0.0)));
+      lags.add(LagReply.fromJson(Map.of("addr", "192.0.2.1:" + port, "seconds", 0.0)));
       unreached.add(
-          new AdminResponse(Map.of("addr", "192.0.2.2:" + port, "why", "gone", "seconds", 600L)));
+          UnreachablePeerReply.fromJson(
+              Map.of("addr", "192.0.2.2:" + port, "why", "gone", "seconds", 600L)));
     }
     unreached.add(
-        new AdminResponse(Map.of("addr", "192.0.2.1:7", "why", "firewall", "seconds", 70L)));
+        UnreachablePeerReply.fromJson(
+            Map.of("addr", "192.0.2.1:7", "why", "firewall", "seconds", 70L)));
 
     assertThat(peers(stats(), lags, unreached))
         .extracting(Finding::problem)
@@ -227,9 +240,9 @@ class RulesTest {
         .endsWith("991 more peers are unreachable");
   }
 
-  private static List<Finding> data(Object stats, Object schema, List<AdminResponse> queries) {
+  private static List<Finding> data(Object stats, Object schema, List<LiveQueryReply> queries) {
     return DataChecks.examine(
-        new AdminResponse(stats).at("store"), new AdminResponse(schema), queries);
+        StatsReply.fromJson(stats).store(), SchemaStateReply.fromJson(schema), queries);
   }
 
   private static List<Finding> store(String key, Object value) {
@@ -267,29 +280,32 @@ class RulesTest {
     assertFound(
         schema("refused", Map.of("problem", "no key", "file", "a.sql", "line", 3L)),
         "no key (a.sql:3)");
-    var query = new AdminResponse(Map.of("ms_per_sec_cost", 400.0, "sql", "SELECT 1", "id", "x"));
+    var query =
+        LiveQueryReply.fromJson(Map.of("ms_per_sec_cost", 400.0, "sql", "SELECT 1", "id", "x"));
     assertFound(
         data(send("\"Stats\""), send("{\"Schema\":\"State\"}"), List.of(query)), "uses 400 ms");
   }
 
   @Test
   void reportsConflictsOnlyWhenPresent() {
-    assertThat(DataChecks.conflicts(new AdminResponse(send("\"Status\"")))).isEmpty();
+    assertThat(DataChecks.conflicts(StatusReply.fromJson(send("\"Status\"")))).isEmpty();
     assertFound(
-        DataChecks.conflicts(new AdminResponse(Map.of("conflicts", 2L))), "2 rows are in conflict");
+        DataChecks.conflicts(StatusReply.fromJson(Map.of("conflicts", 2L))),
+        "2 rows are in conflict");
   }
 
   @Test
   void reportsMostlyUnusedDatabaseFile() {
     Object status = send("\"Status\"");
-    assertThat(DataChecks.unusedSpace(new AdminResponse(status))).isEmpty();
+    assertThat(DataChecks.unusedSpace(StatusReply.fromJson(status))).isEmpty();
     long gib = 1L << 30;
     Object large = with(status, 5 * gib, "database_bytes");
     assertThat(
-            DataChecks.unusedSpace(new AdminResponse(with(large, 2 * gib, "database_free_bytes"))))
+            DataChecks.unusedSpace(
+                StatusReply.fromJson(with(large, 2 * gib, "database_free_bytes"))))
         .isEmpty();
     assertFound(
-        DataChecks.unusedSpace(new AdminResponse(with(large, 3 * gib, "database_free_bytes"))),
+        DataChecks.unusedSpace(StatusReply.fromJson(with(large, 3 * gib, "database_free_bytes"))),
         "3072 of the 5120 MiB");
   }
 
@@ -317,10 +333,11 @@ class RulesTest {
   @Test
   void suggestsRemovingUnreachableAddressFromBootstrapList() {
     var peer =
-        new AdminResponse(Map.of("addr", "127.0.0.1:1", "seconds", 600L, "why", "no response"));
+        UnreachablePeerReply.fromJson(
+            Map.of("addr", "127.0.0.1:1", "seconds", 600L, "why", "no response"));
     assertThat(
             peers(
-                stats(), List.of(new AdminResponse(send("{\"Cluster\":\"Lag\"}"))), List.of(peer)))
+                stats(), List.of(LagReply.fromJson(send("{\"Cluster\":\"Lag\"}"))), List.of(peer)))
         .singleElement()
         .satisfies(
             found -> assertThat(found.fix()).contains("remove it from any gossip.bootstrap"));
@@ -336,13 +353,14 @@ class RulesTest {
     var template = new LinkedHashMap<String, @Nullable Object>();
     template.put("target", "/etc/proxy.conf");
     template.put("problem", null);
-    assertThat(TemplateChecks.examine(new AdminResponse(List.of(template)))).isEmpty();
+    assertThat(TemplateChecks.examine(List.of(TemplateReply.fromJson(template)))).isEmpty();
     template.put("problem", "the command ended with exit status 1");
     assertFound(
-        TemplateChecks.examine(new AdminResponse(List.of(template))),
+        TemplateChecks.examine(List.of(TemplateReply.fromJson(template))),
         "/etc/proxy.conf cannot be updated from its template: the command ended with exit status"
             + " 1");
-    assertThat(TemplateChecks.examine(new AdminResponse(send("{\"Templates\":\"Status\"}"))))
+    assertThat(
+            TemplateChecks.examine(TemplatesComponent.STATUS.fetch(admin, TemplateReply::fromJson)))
         .isEmpty();
   }
 
@@ -352,20 +370,30 @@ class RulesTest {
     backup.put("made_at", null);
     backup.put("failed_at", "2026-05-01T12:00:00Z");
     backup.put("failed_reason", "disk full");
-    var stats = new AdminResponse(Map.of("backup", backup));
-    assertFound(BackupChecks.examine(stats), "disk full; no earlier backup is known");
-    assertThat(BackupChecks.examine(stats).getFirst().level()).isEqualTo(Finding.Level.FAULT);
+
+    assertFound(
+        BackupChecks.examine(ComponentStats.Backup.fromJson(backup)),
+        "disk full; no earlier backup is known");
+    assertThat(BackupChecks.examine(ComponentStats.Backup.fromJson(backup)).getFirst().level())
+        .isEqualTo(Finding.Level.FAULT);
     backup.put("default_folder", true);
-    assertThat(BackupChecks.examine(stats).getFirst().level()).isEqualTo(Finding.Level.NOTICE);
+    assertThat(BackupChecks.examine(ComponentStats.Backup.fromJson(backup)).getFirst().level())
+        .isEqualTo(Finding.Level.NOTICE);
     backup.put("made_at", "2026-04-01T12:00:00Z");
-    assertFound(BackupChecks.examine(stats), "last successful backup was at 2026-04-01");
+    assertFound(
+        BackupChecks.examine(ComponentStats.Backup.fromJson(backup)),
+        "last successful backup was at 2026-04-01");
     backup.put("made_at", "2026-05-01T13:00:00Z");
-    assertThat(BackupChecks.examine(stats)).isEmpty();
+    assertThat(BackupChecks.examine(ComponentStats.Backup.fromJson(backup))).isEmpty();
     backup.put("retention_failed_reason", "access denied");
-    assertFound(BackupChecks.examine(stats), "old backups may accumulate: access denied");
+    assertFound(
+        BackupChecks.examine(ComponentStats.Backup.fromJson(backup)),
+        "old backups may accumulate: access denied");
     backup.put("waiting", true);
-    assertFound(BackupChecks.examine(stats), "no scheduled backup until it has caught up");
-    assertThat(BackupChecks.examine(new AdminResponse(send("\"Stats\"")))).isEmpty();
+    assertFound(
+        BackupChecks.examine(ComponentStats.Backup.fromJson(backup)),
+        "no scheduled backup until it has caught up");
+    assertThat(BackupChecks.examine(StatsReply.fromJson(stats()).backup())).isEmpty();
   }
 
   @Test

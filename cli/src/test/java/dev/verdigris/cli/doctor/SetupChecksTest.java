@@ -2,6 +2,8 @@ package dev.verdigris.cli.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.verdigris.admin.MemberReply;
+import dev.verdigris.pki.CertifiedNodeReply;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -9,10 +11,10 @@ import org.junit.jupiter.api.Test;
 class SetupChecksTest {
   @Test
   void reportsMembersWithAnotherReleaseOrWithNone() {
-    var same = new AdminResponse(Map.of("name", "a", "release", "0.6.0"));
-    var newer = new AdminResponse(Map.of("name", "b", "release", "0.6.1"));
-    var older = new AdminResponse(Map.of("name", "c"));
-    var withoutDiscovery = new AdminResponse(Map.of());
+    var same = MemberReply.fromJson(Map.of("name", "a", "release", "0.6.0"));
+    var newer = MemberReply.fromJson(Map.of("name", "b", "release", "0.6.1"));
+    var older = MemberReply.fromJson(Map.of("name", "c"));
+    var withoutDiscovery = MemberReply.fromJson(Map.of());
 
     assertThat(SetupChecks.releases("0.6.0", List.of(same, withoutDiscovery))).isEmpty();
     assertThat(SetupChecks.releases("0.6.0", List.of(same, newer, older)).getFirst().problem())
@@ -21,7 +23,7 @@ class SetupChecksTest {
 
   @Test
   void reportsTheOnlySignerOfSeveralNodes() {
-    AdminResponse signer = node(true, false);
+    CertifiedNodeReply signer = node(true, false);
 
     assertThat(SetupChecks.signers(List.of(signer))).isEmpty();
     assertThat(SetupChecks.signers(List.of(signer, signer))).isEmpty();
@@ -29,7 +31,8 @@ class SetupChecksTest {
         .hasSize(1);
   }
 
-  private static AdminResponse node(boolean isSigner, boolean isRevoked) {
-    return new AdminResponse(Map.of("name", "a", "signer", isSigner, "revoked", isRevoked));
+  private static CertifiedNodeReply node(boolean isSigner, boolean isRevoked) {
+    return CertifiedNodeReply.fromJson(
+        Map.of("name", "a", "signer", isSigner, "revoked", isRevoked));
   }
 }

@@ -204,20 +204,19 @@ public final class MemoryPlan {
     return reasons;
   }
 
-  /// Returns the current use and the limit of the process, the heap and each use, as JSON values.
-  public List<Map<String, Object>> report() {
+  /// Returns the current use and the limit of the process, the heap and each use.
+  public List<Usage> report() {
     Runtime runtime = Runtime.getRuntime();
-    var uses = new ArrayList<Map<String, Object>>();
-    uses.add(entry("process", HostMemory.residentBytes(), limitBytes));
-    uses.add(entry("anonymous", HostMemory.anonymousBytes(), limitBytes - RESERVE_BYTES));
-    uses.add(entry("heap", runtime.totalMemory() - runtime.freeMemory(), heapBytes));
+    var uses = new ArrayList<Usage>();
+    uses.add(new Usage("process", HostMemory.residentBytes(), limitBytes));
+    uses.add(new Usage("anonymous", HostMemory.anonymousBytes(), limitBytes - RESERVE_BYTES));
+    uses.add(new Usage("heap", runtime.totalMemory() - runtime.freeMemory(), heapBytes));
     for (MemoryUse use : MemoryUse.values()) {
-      uses.add(entry(use.label(), usedBytes(use), limitBytes(use)));
+      uses.add(new Usage(use.label(), usedBytes(use), limitBytes(use)));
     }
     return uses;
   }
 
-  private static Map<String, Object> entry(String use, long usedBytes, long limitBytes) {
-    return Map.of("use", use, "used_bytes", usedBytes, "limit_bytes", limitBytes);
-  }
+  /// One line of the [#report].
+  public record Usage(String use, long usedBytes, long limitBytes) {}
 }

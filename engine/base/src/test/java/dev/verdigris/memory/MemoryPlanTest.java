@@ -160,7 +160,7 @@ class MemoryPlanTest {
       long heapMib, long hostMib, String setting, long limitMib, String reason) {
     var sized = new MemoryPlan(heapMib * MIB, hostMib * MIB, setting);
 
-    assertThat(sized.report().getFirst().get("limit_bytes")).isEqualTo(limitMib * MIB);
+    assertThat(sized.report().getFirst().limitBytes()).isEqualTo(limitMib * MIB);
     assertThat(sized.mismatches(24 * MIB)).singleElement().asString().contains(reason);
   }
 

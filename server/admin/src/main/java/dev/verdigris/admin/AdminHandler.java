@@ -1,6 +1,7 @@
 package dev.verdigris.admin;
 
 import java.io.IOException;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Executes admin requests of one type.
@@ -14,6 +15,15 @@ public interface AdminHandler<R extends AdminRequest> {
     /// Sends a value that consists of maps with string keys, lists, strings, numbers, booleans and
     /// null.
     void json(@Nullable Object value) throws IOException;
+
+    default void send(AdminReply reply) throws IOException {
+      json(reply.toJson());
+    }
+
+    /// Sends one value, which is an array.
+    default void sendArray(List<? extends AdminReply> elements) throws IOException {
+      json(elements.stream().map(AdminReply::toJson).toList());
+    }
 
     /// Returns the operating system's user that has sent the request.
     default String user() {

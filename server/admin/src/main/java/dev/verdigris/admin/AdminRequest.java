@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// A request on the admin socket.
@@ -45,6 +46,30 @@ public interface AdminRequest {
             values.accept(value);
           }
         });
+  }
+
+  /// Sends this request and returns its [replies][AdminReply], whether they arrive singly or in an array.
+  ///
+  /// @param reader the method `fromJson` of the reply's record
+  default <R extends AdminReply> List<R> fetch(AdminClient client, Function<Object, R> reader) {
+    return fetch(client, _ -> {}, reader);
+  }
+
+  /// Does the same, and passes on the lines for the operator.
+  default <R extends AdminReply> List<R> fetch(
+      AdminClient client, Consumer<String> lines, Function<Object, R> reader) {
+    var replies = new ArrayList<R>();
+    send(
+        client,
+        lines,
+        value -> {
+          if (value instanceof List) {
+            replies.addAll(JsonFields.elements(value, reader));
+          } else if (value != null) {
+            replies.add(reader.apply(value));
+          }
+        });
+    return replies;
   }
 
   /// Returns the request `{"GROUP":"NAME"}`, which has no arguments.

@@ -28,15 +28,15 @@ public record ApplyActions(@Nullable String table, boolean isDryRun) implements 
   }
 
   /// The rows of one constraint that were waiting for its action, and how many of them it has changed.
-  public record Count(String table, String columns, String action, long pending, long applied) {
-    public Map<String, Object> toJson() {
-      var json = new LinkedHashMap<String, Object>();
+  public record Count(String table, String columns, String action, long pending, long applied)
+      implements AdminReply {
+    @Override
+    public void writeTo(FieldWriter json) {
       json.put("table", table);
       json.put("columns", columns);
       json.put("action", action);
       json.put("pending", pending);
       json.put("applied", applied);
-      return json;
     }
 
     public static Count fromJson(@Nullable Object json) {

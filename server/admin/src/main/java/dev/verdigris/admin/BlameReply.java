@@ -1,9 +1,7 @@
 package dev.verdigris.admin;
 
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// The reply to [BlameRow]. Values are JSON scalars, and a blob is `{"hex": "…"}`.
@@ -16,12 +14,22 @@ public record BlameReply(
     long causalLength,
     @Nullable Write deletion,
     List<Cell> cells,
-    List<String> notes) {
+    List<String> notes)
+    implements AdminReply {
   /// One column of the row.
   ///
   /// @param write null if no node has written the cell
   public record Cell(
-      String column, @Nullable Object value, long columnVersion, @Nullable Write write) {}
+      String column, @Nullable Object value, long columnVersion, @Nullable Write write)
+      implements AdminReply {
+    @Override
+    public void writeTo(FieldWriter json) {
+      json.put("column", column);
+      json.put("value", value);
+      json.put("column_version", columnVersion);
+      json.put("written_by", write);
+    }
+  }
 
   /// One transaction.
   ///
@@ -34,42 +42,27 @@ public record BlameReply(
       @Nullable String address,
       @Nullable String name,
       long version,
-      @Nullable String time) {}
+      @Nullable String time)
+      implements AdminReply {
+    @Override
+    public void writeTo(FieldWriter json) {
+      json.put("actor_id", actor);
+      json.put("local", isLocal);
+      json.put("address", address);
+      json.putIfPresent("name", name);
+      json.put("version", version);
+      json.put("time", time);
+    }
+  }
 
-  public Map<String, @Nullable Object> toJson() {
-    var json = new LinkedHashMap<String, @Nullable Object>();
+  @Override
+  public void writeTo(FieldWriter json) {
     json.put("table", table);
     json.put("key", key);
     json.put("causal_length", causalLength);
-    json.put("deleted_by", toJson(deletion));
-    json.put("cells", cells.stream().map(BlameReply::toJson).toList());
+    json.put("deleted_by", deletion);
+    json.put("cells", cells);
     json.put("notes", notes);
-    return json;
-  }
-
-  private static Map<String, @Nullable Object> toJson(Cell cell) {
-    var json = new LinkedHashMap<String, @Nullable Object>();
-    json.put("column", cell.column());
-    json.put("value", cell.value());
-    json.put("column_version", cell.columnVersion());
-    json.put("written_by", toJson(cell.write()));
-    return json;
-  }
-
-  private static @Nullable Object toJson(@Nullable Write write) {
-    if (write == null) {
-      return null;
-    }
-    var json = new LinkedHashMap<String, @Nullable Object>();
-    json.put("actor_id", write.actor());
-    json.put("local", write.isLocal());
-    json.put("address", write.address());
-    if (write.name() != null) {
-      json.put("name", write.name());
-    }
-    json.put("version", write.version());
-    json.put("time", write.time());
-    return json;
   }
 
   public static BlameReply fromJson(@Nullable Object json) {

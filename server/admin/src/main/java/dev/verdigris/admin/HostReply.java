@@ -1,8 +1,6 @@
 package dev.verdigris.admin;
 
 import java.time.Instant;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// One host in the reply to [BasicCommand#HOSTS]. A string is empty if its value is unknown.
@@ -24,13 +22,14 @@ public record HostReply(
     String release,
     String role,
     @Nullable Double rttMillis,
-    boolean isSelf) {
+    boolean isSelf)
+    implements AdminReply {
   public boolean isRemoved() {
     return state.equals("removed");
   }
 
-  public Map<String, @Nullable Object> toJson() {
-    var json = new LinkedHashMap<String, @Nullable Object>();
+  @Override
+  public void writeTo(FieldWriter json) {
     json.put("name", name);
     json.put("id", id);
     json.put("addr", address);
@@ -42,7 +41,6 @@ public record HostReply(
     json.put("role", role);
     json.put("rtt_ms", rttMillis);
     json.put("self", isSelf);
-    return json;
   }
 
   public static HostReply fromJson(@Nullable Object json) {

@@ -3,6 +3,8 @@ package dev.verdigris.admin;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Reads fields from parsed JSON. A missing field has a default value, because the other side may
@@ -54,5 +56,71 @@ public final class JsonFields {
       object.forEach((key, value) -> entries.put(String.valueOf(key), value));
     }
     return entries;
+  }
+
+  public static double real(@Nullable Object json, String key) {
+    return at(json, key) instanceof Number number ? number.doubleValue() : 0;
+  }
+
+  public static @Nullable String textOrNull(@Nullable Object json, String key) {
+    return at(json, key) instanceof String text ? text : null;
+  }
+
+  public static @Nullable Long numberOrNull(@Nullable Object json, String key) {
+    return at(json, key) instanceof Number number ? number.longValue() : null;
+  }
+
+  public static @Nullable Integer intOrNull(@Nullable Object json, String key) {
+    return at(json, key) instanceof Number number ? number.intValue() : null;
+  }
+
+  public static @Nullable Double realOrNull(@Nullable Object json, String key) {
+    return at(json, key) instanceof Number number ? number.doubleValue() : null;
+  }
+
+  public static @Nullable Boolean flagOrNull(@Nullable Object json, String key) {
+    return at(json, key) instanceof Boolean flag ? flag : null;
+  }
+
+  public static @Nullable List<String> textsOrNull(@Nullable Object json, String key) {
+    return at(json, key) instanceof List ? texts(json, key) : null;
+  }
+
+  public static <T> @Nullable T objectOrNull(
+      @Nullable Object json, String key, Function<Object, T> reader) {
+    Object value = at(json, key);
+    return value == null ? null : reader.apply(value);
+  }
+
+  /// @throws MissingFieldException if the field is absent or null
+  public static Object required(@Nullable Object json, String key) {
+    Object value = at(json, key);
+    if (value == null) {
+      throw new MissingFieldException(key);
+    }
+    return value;
+  }
+
+  /// Reads each element of the array in a field.
+  public static <T> List<T> list(@Nullable Object json, String key, Function<Object, T> reader) {
+    return elements(at(json, key), reader);
+  }
+
+  /// Reads each element of an array, or none if `json` is not an array.
+  public static <T> List<T> elements(@Nullable Object json, Function<Object, T> reader) {
+    return json instanceof List<?> list ? list.stream().map(reader).toList() : List.of();
+  }
+
+  /// Reads a field that holds an object whose keys are data, such as table names.
+  ///
+  /// @param reader receives that object and one of its keys
+  public static <T extends @Nullable Object> Map<String, T> map(
+      @Nullable Object json, String key, BiFunction<Object, String, T> reader) {
+    Map<String, @Nullable Object> object = entries(at(json, key));
+    var values = new LinkedHashMap<String, T>();
+    for (String name : object.keySet()) {
+      values.put(name, reader.apply(object, name));
+    }
+    return values;
   }
 }

@@ -3,7 +3,6 @@ package dev.verdigris.admin;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Brings rows back from a backup. The node replies with [Progress] meanwhile, and finally with a
@@ -54,9 +53,11 @@ public record RecoverRows(
   /// An interim reply.
   ///
   /// @param rows the number of rows compared so far
-  public record Progress(String stage, long rows) {
-    public Map<String, Object> toJson() {
-      return new TreeMap<>(Map.of("stage", stage, "rows", rows));
+  public record Progress(String stage, long rows) implements AdminReply {
+    @Override
+    public void writeTo(FieldWriter json) {
+      json.put("rows", rows);
+      json.put("stage", stage);
     }
 
     /// Returns null if the reply is the [Result].
@@ -79,13 +80,14 @@ public record RecoverRows(
       long inserted,
       long updated,
       List<String> ignoredColumns,
-      List<String> newColumns) {
+      List<String> newColumns)
+      implements AdminReply {
     public long unchanged() {
       return selected - inserted - updated;
     }
 
-    public Map<String, Object> toJson() {
-      var json = new LinkedHashMap<String, Object>();
+    @Override
+    public void writeTo(FieldWriter json) {
       json.put("table", table);
       json.put("dry_run", isDryRun);
       json.put("selected", selected);
@@ -94,7 +96,6 @@ public record RecoverRows(
       json.put("unchanged", unchanged());
       json.put("ignored_columns", ignoredColumns);
       json.put("new_columns", newColumns);
-      return json;
     }
 
     public static Result fromJson(@Nullable Object json) {

@@ -1,8 +1,6 @@
 package dev.verdigris.admin;
 
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// The reply to [BasicCommand#STATUS].
@@ -16,7 +14,8 @@ public record StatusReply(
     long liveQueries,
     long conflicts,
     long recentDiscards,
-    Map<String, @Nullable Object> health) {
+    HealthReply health)
+    implements AdminReply {
   /// The identity and the addresses of the server.
   ///
   /// @param name null if the node has none
@@ -35,8 +34,8 @@ public record StatusReply(
   /// The database file and its sizes in bytes.
   public record Database(String path, long bytes, long freeBytes, long walBytes) {}
 
-  public Map<String, @Nullable Object> toJson() {
-    var json = new LinkedHashMap<String, @Nullable Object>();
+  @Override
+  public void writeTo(FieldWriter json) {
     json.put("version", instance.version());
     json.put("actor_id", instance.actorId());
     if (instance.name() != null) {
@@ -58,8 +57,7 @@ public record StatusReply(
     if (recentDiscards > 0) {
       json.put("recently_discarded_writes", recentDiscards);
     }
-    json.putAll(health);
-    return json;
+    health.writeTo(json);
   }
 
   public static StatusReply fromJson(@Nullable Object json) {
@@ -82,14 +80,7 @@ public record StatusReply(
     long liveQueries = JsonFields.number(json, "live_queries");
     long conflicts = JsonFields.number(json, "conflicts");
     long recentDiscards = JsonFields.number(json, "recently_discarded_writes");
-    // The health fields are all that remain.
-    Map<String, @Nullable Object> health = JsonFields.entries(json);
-    health
-        .keySet()
-        .removeAll(
-            new StatusReply(instance, database, liveQueries, conflicts, recentDiscards, Map.of())
-                .toJson()
-                .keySet());
-    return new StatusReply(instance, database, liveQueries, conflicts, recentDiscards, health);
+    return new StatusReply(
+        instance, database, liveQueries, conflicts, recentDiscards, HealthReply.fromJson(json));
   }
 }

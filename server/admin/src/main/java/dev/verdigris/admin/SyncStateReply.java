@@ -1,44 +1,62 @@
 package dev.verdigris.admin;
 
-import java.util.LinkedHashMap;
+import static dev.verdigris.admin.JsonFields.list;
+import static dev.verdigris.admin.JsonFields.map;
+import static dev.verdigris.admin.JsonFields.number;
+import static dev.verdigris.admin.JsonFields.text;
+
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The reply to [BasicCommand#SYNC_STATE], in Corrosion's format. The maps are keyed by actor ID.
+/// The reply to [BasicCommand#SYNC_STATE], in Corrosion's format. The maps are keyed by actor
+/// ID.
 ///
 /// @param heads the highest known version of each actor
-/// @param need the ranges of missing versions, as JSON
-/// @param partialNeed for each incomplete version, the ranges of missing changes, as JSON
+/// @param need the ranges of missing versions
+/// @param partialNeed for each incomplete version, the ranges of missing changes
 public record SyncStateReply(
     String actorId,
     Map<String, Long> heads,
-    Map<String, @Nullable Object> need,
-    Map<String, @Nullable Object> partialNeed) {
+    Map<String, List<Range>> need,
+    Map<String, Map<String, List<Range>>> partialNeed)
+    implements AdminReply {
   /// Returns whether the node has all of every version up to the head of each actor.
   public boolean isComplete() {
     return need.isEmpty() && partialNeed.isEmpty();
   }
 
-  public Map<String, @Nullable Object> toJson() {
-    var json = new LinkedHashMap<String, @Nullable Object>();
+  public static SyncStateReply fromJson(@Nullable Object json) {
+    return new SyncStateReply(
+        text(json, "actor_id"),
+        map(json, "heads", JsonFields::number),
+        ranges(json, "need"),
+        map(json, "partial_need", SyncStateReply::ranges));
+  }
+
+  @Override
+  public void writeTo(FieldWriter json) {
     json.put("actor_id", actorId);
     json.put("heads", heads);
     json.put("last_cleared_ts", null);
     json.put("need", need);
     json.put("partial_need", partialNeed);
-    return json;
   }
 
-  public static SyncStateReply fromJson(@Nullable Object json) {
-    var heads = new LinkedHashMap<String, Long>();
-    Object encodedHeads = JsonFields.at(json, "heads");
-    for (String actor : JsonFields.entries(encodedHeads).keySet()) {
-      heads.put(actor, JsonFields.number(encodedHeads, actor));
+  /// A range that includes both ends.
+  public record Range(long start, long end) implements AdminReply {
+    public static Range fromJson(@Nullable Object json) {
+      return new Range(number(json, "start"), number(json, "end"));
     }
-    return new SyncStateReply(
-        JsonFields.text(json, "actor_id"),
-        heads,
-        JsonFields.entries(JsonFields.at(json, "need")),
-        JsonFields.entries(JsonFields.at(json, "partial_need")));
+
+    @Override
+    public void writeTo(FieldWriter json) {
+      json.put("end", end);
+      json.put("start", start);
+    }
+  }
+
+  private static Map<String, List<Range>> ranges(@Nullable Object json, String key) {
+    return map(json, key, (object, name) -> list(object, name, Range::fromJson));
   }
 }

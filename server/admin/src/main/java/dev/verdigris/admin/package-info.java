@@ -4,6 +4,8 @@
 /// form; the server and the CLI both use them. A component adds an [AdminRequest] of its own and
 /// serves it through an [AdminRoute]. [AdminSocket] accepts connections on one virtual thread and
 /// serves each on another. The manual's page on the admin socket specifies the wire format.
+///
+/// Each object in a response is an [AdminReply]: a record that is defined beside its request.
 @NullMarked
 package dev.verdigris.admin;
 

@@ -107,7 +107,12 @@ class AdminProtocolTest {
             2,
             3,
             4,
-            Map.of("health", "well"));
+            new HealthReply(
+                new HealthReply.Condition("unwell", "2026-01-01T00:00:00Z", "disk full", 5, true),
+                new HealthReply.Members(6, 7, 8),
+                new LagReply.Total(9, 1.5, 10, 11),
+                12,
+                List.of()));
     assertThat(StatusReply.fromJson(transmit(status.toJson()))).isEqualTo(status);
     var digest = new DigestReply(5, "aa", "bb");
     assertThat(DigestReply.fromJson(transmit(digest.toJson()))).isEqualTo(digest);
@@ -117,8 +122,8 @@ class AdminProtocolTest {
         new SyncStateReply(
             ACTOR,
             Map.of(ACTOR, 9L),
-            Map.of(ACTOR, List.of(Map.of("start", 1L, "end", 2L))),
-            Map.of());
+            Map.of(ACTOR, List.of(new SyncStateReply.Range(1, 2))),
+            Map.of(ACTOR, Map.of("3", List.of(new SyncStateReply.Range(4, 5)))));
     assertThat(SyncStateReply.fromJson(transmit(sync.toJson()))).isEqualTo(sync);
   }
 }

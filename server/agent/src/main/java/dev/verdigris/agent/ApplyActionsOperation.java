@@ -23,7 +23,7 @@ final class ApplyActionsOperation {
 
   void run(ApplyActions request, Replies replies) throws IOException {
     requireCompleteView();
-    replies.json(
+    replies.sendArray(
         node
             .store()
             .applyPendingActions(request.table(), request.isDryRun(), this::awaitMissingWrites)
@@ -31,12 +31,11 @@ final class ApplyActionsOperation {
             .map(
                 count ->
                     new ApplyActions.Count(
-                            count.table(),
-                            count.columns(),
-                            count.action(),
-                            count.pending(),
-                            count.applied())
-                        .toJson())
+                        count.table(),
+                        count.columns(),
+                        count.action(),
+                        count.pending(),
+                        count.applied()))
             .toList());
   }
 

@@ -1,6 +1,11 @@
 package dev.verdigris.agent;
 
 import dev.verdigris.admin.AdminHandler.Replies;
+import dev.verdigris.admin.LagReply;
+import dev.verdigris.admin.MemberReply;
+import dev.verdigris.admin.MembershipStateReply;
+import dev.verdigris.admin.NodeNameReply;
+import dev.verdigris.admin.UnreachablePeerReply;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.node.runtime.NodeContext;
@@ -13,10 +18,9 @@ import dev.verdigris.swim.MemberView;
 import dev.verdigris.sync.PeerLag;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -33,10 +37,7 @@ record ClusterOperations(
     for (MemberView member : node.hosts()) {
       if (member.liveness().isActive()) {
         ActorId actor = member.identity().actor();
-        replies.json(
-            withRelease(
-                named(memberJson(member, syncs.get(actor)), names.get(actor)),
-                releases.get(actor)));
+        replies.send(member(member, syncs.get(actor), names.get(actor), releases.get(actor)));
       }
     }
   }
@@ -47,47 +48,28 @@ record ClusterOperations(
     Map<ActorId, String> names = nodeNames.get();
     for (MemberView member : node.hosts()) {
       ActorId actor = member.identity().actor();
-      replies.json(
-          withRelease(named(membershipState(member), names.get(actor)), releases.get(actor)));
+      replies.send(membershipState(member, names.get(actor), releases.get(actor)));
     }
   }
 
   void listNames(Replies replies) throws IOException {
     for (Map.Entry<ActorId, String> each : nodeNames.get().entrySet()) {
-      replies.json(Map.of("id", each.getKey().toUuidString(), "name", each.getValue()));
+      replies.send(new NodeNameReply(each.getKey().toUuidString(), each.getValue()));
     }
-  }
-
-  /// Adds the field `name` if the node's name is known.
-  static Map<String, @Nullable Object> named(
-      Map<String, ? extends @Nullable Object> json, @Nullable String name) {
-    var result = new LinkedHashMap<String, @Nullable Object>(json);
-    if (name != null) {
-      result.put("name", name);
-    }
-    return result;
-  }
-
-  private static Map<String, @Nullable Object> withRelease(
-      Map<String, @Nullable Object> json, @Nullable String release) {
-    if (release != null) {
-      json.put("release", release);
-    }
-    return json;
   }
 
   /// Replies with this node's own lag, followed by the lag of each active member.
   void reportLag(Replies replies) throws IOException, InterruptedException {
-    replies.json(SyncOperations.lag(node.lag(), node.protocolStats().peers()));
+    replies.send(LagReply.Total.of(node.lag(), node.protocolStats().peers()));
     Map<ActorId, String> names = nodeNames.get();
     for (PeerBehind peer : node.peersBehind()) {
-      replies.json(named(peerLagJson(peer), names.get(peer.actor())));
+      replies.send(peerLag(peer, names.get(peer.actor())));
     }
   }
 
   void listUnreachablePeers(Replies replies) throws IOException, InterruptedException {
     for (UnreachableTarget peer : node.unreachablePeers()) {
-      replies.json(unreachablePeerJson(peer));
+      replies.send(unreachablePeer(peer));
     }
   }
 
@@ -111,59 +93,58 @@ record ClusterOperations(
     replies.log("moved to cluster " + clusterId);
   }
 
-  private static Map<String, @Nullable Object> memberJson(
-      MemberView member, @Nullable Timestamp lastSync) {
-    var state = new TreeMap<String, @Nullable Object>();
-    state.put("addr", member.identity().address().toString());
-    state.put("cluster_id", member.identity().cluster().value());
-    state.put("last_sync_ts", lastSync == null ? null : lastSync.ntp64());
-    state.put("member_id", member.identity().cluster().memberId());
-    state.put("ring", member.ring());
-    state.put("ts", member.identity().generation().ntp64());
-    var json = new TreeMap<String, @Nullable Object>();
-    json.put("id", member.identity().actor().toUuidString());
-    json.put(
-        "rtts",
-        member.roundTrips().isEmpty()
-            ? null
-            : member.roundTrips().stream().map(Duration::toMillis).toList());
-    json.put("state", state);
-    return json;
-  }
-
-  private static Map<String, Object> unreachablePeerJson(UnreachableTarget peer) {
-    var json = new LinkedHashMap<String, Object>();
-    json.put("addr", peer.target());
-    json.put("why", peer.reason());
-    json.put("seconds", peer.duration().toSeconds());
-    return json;
-  }
-
-  /// Returns the lag of a peer as JSON. Values that are not known yet are null.
-  private static Map<String, @Nullable Object> peerLagJson(PeerBehind peer) {
-    PeerLag.Behind behind = peer.behind();
-    var json = new LinkedHashMap<String, @Nullable Object>();
-    json.put("id", peer.actor().toUuidString());
-    json.put("addr", peer.address().toString());
-    json.put("versions", behind == null ? null : behind.versions());
-    json.put("seconds", behind == null ? null : behind.age().toMillis() / 1e3);
-    json.put("told_seconds_ago", behind == null ? null : behind.reportAge().toMillis() / 1e3);
-    return json;
-  }
-
-  private static Map<String, @Nullable Object> membershipState(MemberView member) {
+  private static MemberReply member(
+      MemberView member,
+      @Nullable Timestamp lastSync,
+      @Nullable String name,
+      @Nullable String release) {
     Identity identity = member.identity();
-    var id = new TreeMap<String, @Nullable Object>();
-    id.put("addr", identity.address().toString());
-    id.put("cluster_id", identity.cluster().value());
-    id.put("id", identity.actor().toUuidString());
-    id.put("member_id", identity.cluster().memberId());
-    id.put("ts", identity.generation().ntp64());
-    var json = new TreeMap<String, @Nullable Object>();
-    json.put("id", id);
-    json.put("incarnation", member.incarnation());
-    json.put("state", name(member.liveness()));
-    return json;
+    var state =
+        new MemberReply.State(
+            identity.address().toString(),
+            identity.cluster().value(),
+            lastSync == null ? null : lastSync.ntp64(),
+            identity.cluster().memberId(),
+            member.ring(),
+            identity.generation().ntp64());
+    List<Long> roundTrips = member.roundTrips().stream().map(Duration::toMillis).toList();
+    return new MemberReply(
+        identity.actor().toUuidString(),
+        roundTrips.isEmpty() ? null : roundTrips,
+        state,
+        name,
+        release);
+  }
+
+  private static UnreachablePeerReply unreachablePeer(UnreachableTarget peer) {
+    return new UnreachablePeerReply(peer.target(), peer.reason(), peer.duration().toSeconds());
+  }
+
+  private static LagReply.OfPeer peerLag(PeerBehind peer, @Nullable String name) {
+    PeerLag.Behind behind = peer.behind();
+    return new LagReply.OfPeer(
+        peer.actor().toUuidString(),
+        peer.address().toString(),
+        behind == null ? null : behind.versions(),
+        behind == null ? null : behind.age().toMillis() / 1e3,
+        behind == null ? null : behind.reportAge().toMillis() / 1e3,
+        name);
+  }
+
+  private static MembershipStateReply membershipState(
+      MemberView member, @Nullable String name, @Nullable String release) {
+    Identity identity = member.identity();
+    return new MembershipStateReply(
+        new MembershipStateReply.Identity(
+            identity.address().toString(),
+            identity.cluster().value(),
+            identity.actor().toUuidString(),
+            identity.cluster().memberId(),
+            identity.generation().ntp64()),
+        member.incarnation(),
+        name(member.liveness()),
+        name,
+        release);
   }
 
   private static String name(Liveness liveness) {

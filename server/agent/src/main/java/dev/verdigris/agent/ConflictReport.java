@@ -1,6 +1,7 @@
 package dev.verdigris.agent;
 
 import dev.verdigris.admin.AdminHandler.Replies;
+import dev.verdigris.admin.ConflictReply;
 import dev.verdigris.crr.types.DiscardedWrite;
 import dev.verdigris.crr.types.ListedConflict;
 import dev.verdigris.model.SqlValue;
@@ -8,9 +9,7 @@ import dev.verdigris.store.SchemaAdministration;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -44,41 +43,38 @@ final class ConflictReport {
               + " discarded writes; run SELECT * FROM verdigris_discarded_writes to see all of"
               + " them");
     }
-    replies.json(
-        Stream.concat(
-                shown.stream().map(ConflictReport::json),
-                discarded.stream().map(ConflictReport::json))
+    replies.sendArray(
+        Stream.<ConflictReply>concat(
+                shown.stream().map(ConflictReport::describe),
+                discarded.stream().map(ConflictReport::describe))
             .toList());
   }
 
-  private static Map<String, @Nullable Object> json(DiscardedWrite write) {
-    var json = new LinkedHashMap<String, @Nullable Object>();
-    json.put("kind", "discarded");
-    json.put("id", write.id());
-    json.put("table_name", write.table());
-    json.put("key", json(write.key()));
-    json.put("columns", Objects.requireNonNullElse(write.column(), ""));
-    json.put("value", json(write.lost().value()));
-    json.put("since", write.lost().time());
-    json.put("actor", write.lost().actor());
-    json.put("cause", write.cause());
-    json.put("winner_value", json(write.winner().value()));
-    json.put("winner_written_at", write.winner().time());
-    json.put("winner_actor", write.winner().actor());
-    return json;
+  private static ConflictReply.Discarded describe(DiscardedWrite write) {
+    return new ConflictReply.Discarded(
+        write.id(),
+        write.table(),
+        json(write.key()),
+        Objects.requireNonNullElse(write.column(), ""),
+        json(write.lost().value()),
+        write.lost().time(),
+        write.lost().actor(),
+        write.cause(),
+        json(write.winner().value()),
+        write.winner().time(),
+        write.winner().actor());
   }
 
-  private static Map<String, @Nullable Object> json(ListedConflict conflict) {
-    var json = new LinkedHashMap<String, @Nullable Object>();
-    json.put("kind", conflict.kind());
-    json.put("table_name", conflict.table());
-    json.put("key", json(conflict.key()));
-    json.put("columns", conflict.columns());
-    json.put("value", json(conflict.value()));
-    json.put("other_table", conflict.otherTable());
-    json.put("other_key", json(conflict.otherKey()));
-    json.put("since", conflict.since());
-    return json;
+  private static ConflictReply.Violation describe(ListedConflict conflict) {
+    return new ConflictReply.Violation(
+        conflict.kind(),
+        conflict.table(),
+        json(conflict.key()),
+        conflict.columns(),
+        json(conflict.value()),
+        conflict.otherTable(),
+        json(conflict.otherKey()),
+        conflict.since());
   }
 
   private static @Nullable Object json(SqlValue value) {

@@ -46,7 +46,7 @@ final class HostReport {
   static void reply(ComponentSet components, Replies replies)
       throws IOException, InterruptedException {
     for (HostReply host : new HostReport(components).hosts()) {
-      replies.json(host.toJson());
+      replies.send(host);
     }
   }
 

@@ -1,11 +1,14 @@
 package dev.verdigris.agent;
 
 import dev.verdigris.admin.AdminHandler.Replies;
+import dev.verdigris.admin.HealthReply;
+import dev.verdigris.admin.LagReply;
+import dev.verdigris.admin.ProblemReply;
+import dev.verdigris.admin.ReleaseReply;
 import dev.verdigris.admin.StatusReply;
 import dev.verdigris.http.component.ApiSettings;
 import dev.verdigris.node.runtime.NodeContext;
 import dev.verdigris.node.runtime.ProtocolSample;
-import dev.verdigris.node.status.NodeProblem;
 import dev.verdigris.node.transport.Addresses;
 import dev.verdigris.statemachine.ProtocolStats;
 import dev.verdigris.store.Health;
@@ -16,10 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /// The admin commands that concern the process and its database as a whole.
 ///
@@ -32,7 +32,7 @@ record LifecycleOperations(ComponentSet components, Instant started, StopRequest
     NodeContext node = components.node();
     Store store = node.store();
     Path database = node.settings().storage().database();
-    Map<String, @Nullable Object> health = healthJson(components.health());
+    HealthReply health = describe(components.health());
     return new StatusReply(
         new StatusReply.Instance(
             components.version(),
@@ -59,30 +59,19 @@ record LifecycleOperations(ComponentSet components, Instant started, StopRequest
   /// Replies with the health report, and then fails if the node is unhealthy.
   void checkHealth(Replies replies) throws IOException, InterruptedException {
     Health health = components.health();
-    replies.json(healthJson(health));
+    replies.send(describe(health));
     if (health instanceof Health.Unhealthy(_, var reason)) {
       throw new IllegalStateException("the node is unhealthy: " + reason);
     }
   }
 
   /// Returns the node's current problems, without waiting for the event loop or the database.
-  List<Map<String, Object>> problems() {
-    return components.node().problems().list().stream()
-        .map(LifecycleOperations::problemJson)
-        .toList();
-  }
-
-  private static Map<String, Object> problemJson(NodeProblem problem) {
-    var json = new LinkedHashMap<String, Object>();
-    json.put("code", problem.code().code());
-    json.put("critical", problem.code().isCritical());
-    json.put("since", problem.since().toString());
-    json.put("message", problem.message());
-    return json;
+  List<ProblemReply> problems() {
+    return components.node().problems().list().stream().map(ProblemReply::of).toList();
   }
 
   void reportVersion(Replies replies) throws IOException {
-    replies.json(Map.of("version", components.version()));
+    replies.send(new ReleaseReply(components.version()));
   }
 
   void checkpoint(Replies replies) throws IOException {
@@ -103,22 +92,18 @@ record LifecycleOperations(ComponentSet components, Instant started, StopRequest
     stopRequest.submit();
   }
 
-  private Map<String, @Nullable Object> healthJson(Health health) throws InterruptedException {
+  private HealthReply describe(Health health) throws InterruptedException {
     NodeContext node = components.node();
     ProtocolSample sample = node.protocolSample();
     ProtocolStats stats = sample.stats();
-    var json =
-        new LinkedHashMap<String, @Nullable Object>(
-            StatsOperations.health(health, node.store().diskSpace()));
-    var members = new LinkedHashMap<String, Object>();
-    members.put("alive", stats.swim().alive());
-    members.put("suspected", stats.swim().suspected());
-    members.put("down", stats.swim().down());
-    json.put("members", members);
-    json.put("behind", SyncOperations.lag(sample.lag(), stats.peers()));
-    json.put("waiting", stats.intake().waiting());
-    json.put("problems", problems());
-    return json;
+
+    return new HealthReply(
+        StatsOperations.condition(health, node.store().diskSpace()),
+        new HealthReply.Members(
+            stats.swim().alive(), stats.swim().suspected(), stats.swim().down()),
+        LagReply.Total.of(sample.lag(), stats.peers()),
+        stats.intake().waiting(),
+        problems());
   }
 
   private static String format(InetSocketAddress address) {

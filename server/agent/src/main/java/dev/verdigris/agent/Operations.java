@@ -61,15 +61,15 @@ final class Operations implements AdminHandler<AdminCommand> {
       throws IOException, InterruptedException {
     switch (command) {
       case BasicCommand.PING -> {}
-      case BasicCommand.STATUS -> replies.json(lifecycle.status().toJson());
+      case BasicCommand.STATUS -> replies.send(lifecycle.status());
       case BasicCommand.HEALTH -> lifecycle.checkHealth(replies);
-      case BasicCommand.PROBLEMS -> replies.json(lifecycle.problems());
+      case BasicCommand.PROBLEMS -> replies.sendArray(lifecycle.problems());
       case BasicCommand.VERSION -> lifecycle.reportVersion(replies);
       case BasicCommand.CHECKPOINT -> lifecycle.checkpoint(replies);
       case BasicCommand.SHUTDOWN -> lifecycle.shutDown(replies);
       case AdminCommand.Vacuum(var maxWait) -> VacuumOperation.run(store.vacuum(maxWait), replies);
-      case BasicCommand.STATS -> replies.json(stats.all());
-      case BasicCommand.DIGEST -> replies.json(stats.digest().toJson());
+      case BasicCommand.STATS -> replies.send(stats.all());
+      case BasicCommand.DIGEST -> replies.send(stats.digest());
       case BasicCommand.CONFLICTS -> ConflictReport.reply(store, replies);
       case ApplyActions request -> actions.run(request, replies);
       case BlameRow request -> rows.blame(request, replies);
@@ -107,8 +107,8 @@ final class Operations implements AdminHandler<AdminCommand> {
           schema.reload(allowDestructive ? Permission.DESTRUCTIVE : Permission.ADDITIVE, replies);
       case BasicCommand.SCHEMA_STATE -> schema.reportState(replies);
       case BasicCommand.SCHEMA_SQL -> schema.reportSql(replies);
-      case BasicCommand.LIST_LIVE_QUERIES -> replies.json(live.list());
-      case AdminCommand.DescribeLiveQuery(var hash, var id) -> replies.json(live.info(hash, id));
+      case BasicCommand.LIST_LIVE_QUERIES -> replies.sendArray(live.list());
+      case AdminCommand.DescribeLiveQuery(var hash, var id) -> replies.send(live.info(hash, id));
       case AdminCommand.SetLogFilter(var filter) -> log.set(LogFilter.parse(filter), replies);
       case BasicCommand.THREADS -> replies.json(ThreadDump.take());
       case BasicCommand.RECENT_LOG -> replies.json(Logging.recent());

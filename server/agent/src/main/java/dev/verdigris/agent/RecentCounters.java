@@ -1,11 +1,10 @@
 package dev.verdigris.agent;
 
+import dev.verdigris.admin.StatsReply.Recent;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 
 /// Measures how much some counters have risen recently, which tells a current problem from a past one.
 /// Thread-safe.
@@ -16,10 +15,10 @@ final class RecentCounters {
   static final int SAMPLES_MAX = 10;
 
   /// Oldest first. All counters start at zero.
-  private final Deque<Map<String, Long>> samples = new ArrayDeque<>(List.of(Map.of()));
+  private final Deque<Recent> samples = new ArrayDeque<>(List.of(Recent.ZERO));
 
   /// Call this once per [#SAMPLE_INTERVAL].
-  synchronized void addSample(Map<String, Long> totals) {
+  synchronized void addSample(Recent totals) {
     samples.addLast(totals);
     if (samples.size() > SAMPLES_MAX) {
       samples.removeFirst();
@@ -27,9 +26,7 @@ final class RecentCounters {
   }
 
   /// Returns the rise of each counter since the oldest sample.
-  synchronized Map<String, Long> increases(Map<String, Long> totals) {
-    var increases = new TreeMap<>(totals);
-    increases.replaceAll((name, total) -> total - samples.getFirst().getOrDefault(name, 0L));
-    return increases;
+  synchronized Recent increases(Recent totals) {
+    return totals.minus(samples.getFirst());
   }
 }

@@ -70,15 +70,9 @@ final class RowOperations {
                         cell.columnVersion(),
                         json(cell.write(), names)))
             .toList();
-    replies.json(
+    replies.send(
         new BlameReply(
-                row.table(),
-                key,
-                row.causalLength(),
-                json(row.deletion(), names),
-                cells,
-                row.notes())
-            .toJson());
+            row.table(), key, row.causalLength(), json(row.deletion(), names), cells, row.notes()));
   }
 
   private static BlameReply.@Nullable Write json(
@@ -128,21 +122,20 @@ final class RowOperations {
       while (true) {
         try {
           TableRecovery.Report report = task.get(PROGRESS_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
-          replies.json(
+          replies.send(
               new RecoverRows.Result(
-                      report.table(),
-                      request.isDryRun(),
-                      report.selected(),
-                      report.inserted(),
-                      report.updated(),
-                      report.ignoredColumns(),
-                      report.newColumns())
-                  .toJson());
+                  report.table(),
+                  request.isDryRun(),
+                  report.selected(),
+                  report.inserted(),
+                  report.updated(),
+                  report.ignoredColumns(),
+                  report.newColumns()));
           return;
         } catch (TimeoutException _) {
-          replies.json(
-              new RecoverRows.Progress(Objects.requireNonNull(stage.get()), recovery.rowsCompared())
-                  .toJson());
+          replies.send(
+              new RecoverRows.Progress(
+                  Objects.requireNonNull(stage.get()), recovery.rowsCompared()));
         }
       }
     } catch (ExecutionException failure) {

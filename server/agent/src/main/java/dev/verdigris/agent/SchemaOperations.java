@@ -18,7 +18,7 @@ record SchemaOperations(
     SchemaAdministration store,
     ProblemRegistry problems) {
   void reportState(Replies replies) throws IOException {
-    replies.json(SchemaReport.of(schema, store.hiddenSchemaStats(), store.schemaView()));
+    replies.send(SchemaReport.of(schema, store.hiddenSchemaStats(), store.schemaView()));
   }
 
   void reportSql(Replies replies) throws IOException {

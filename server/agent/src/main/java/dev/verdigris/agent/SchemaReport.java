@@ -1,5 +1,6 @@
 package dev.verdigris.agent;
 
+import dev.verdigris.admin.SchemaStateReply;
 import dev.verdigris.crr.types.HiddenSchemaStats;
 import dev.verdigris.node.storage.SchemaReconciler;
 import dev.verdigris.schema.SchemaException;
@@ -8,7 +9,6 @@ import dev.verdigris.schema.SourceLocation;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Locale;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Builds the replies to the schema admin commands. The manual's page on the admin socket describes
@@ -16,23 +16,22 @@ import org.jspecify.annotations.Nullable;
 final class SchemaReport {
   private SchemaReport() {}
 
-  static Map<String, @Nullable Object> of(
+  static SchemaStateReply of(
       SchemaReconciler reconciler, HiddenSchemaStats stats, SchemaView view) {
-    var json = new LinkedHashMap<String, @Nullable Object>();
     SchemaException rejection = reconciler.rejection();
-    json.put("paths", reconciler.paths().stream().map(Path::toString).toList());
-    json.put("ddl", reconciler.ddl().name().toLowerCase(Locale.ROOT));
-    json.put("refused", rejection == null ? null : rejectionJson(rejection));
-    json.put("tables", stats.tables());
-    var origins = new LinkedHashMap<String, @Nullable Object>();
+    var origins = new LinkedHashMap<String, @Nullable String>();
     view.tables().forEach(table -> origins.put(table.name(), origin(reconciler, table)));
-    json.put("origins", origins);
-    json.put("unlike_cluster", view.failures());
-    json.put("overruled", view.overruled());
-    json.put("absent", stats.absent().stream().map(SchemaReport::absent).toList());
-    json.put("altered", stats.altered().stream().map(SchemaReport::altered).toList());
-    json.put("parked", stats.parked());
-    return json;
+    return new SchemaStateReply(
+        reconciler.paths().stream().map(Path::toString).toList(),
+        reconciler.ddl().name().toLowerCase(Locale.ROOT),
+        rejection == null ? null : rejection(rejection),
+        stats.tables(),
+        origins,
+        view.failures(),
+        view.overruled(),
+        stats.absent().stream().map(SchemaReport::absent).toList(),
+        stats.altered().stream().map(SchemaReport::altered).toList(),
+        stats.parked());
   }
 
   /// Returns where the table is defined: a file and line, or `cluster`. Returns null if it is no
@@ -58,33 +57,27 @@ final class SchemaReport {
     return text.toString();
   }
 
-  private static Map<String, @Nullable Object> rejectionJson(SchemaException rejection) {
+  private static SchemaStateReply.Rejection rejection(SchemaException rejection) {
     SourceLocation location = rejection.location();
-    var json = new LinkedHashMap<String, @Nullable Object>();
-    json.put("code", rejection.code().name());
-    json.put("file", location == null ? null : location.origin());
-    json.put("line", location == null ? null : location.line());
-    json.put("statement", location == null ? null : location.statement());
-    json.put("problem", rejection.problem());
-    return json;
+    return new SchemaStateReply.Rejection(
+        rejection.code().name(),
+        location == null ? null : location.origin(),
+        location == null ? null : location.line(),
+        location == null ? null : location.statement(),
+        rejection.problem());
   }
 
-  private static Map<String, @Nullable Object> altered(HiddenSchemaStats.Altered altered) {
-    var json = new LinkedHashMap<String, @Nullable Object>();
-    json.put("table", altered.table());
-    json.put("column", altered.column());
-    json.put("cells", altered.cells());
-    return json;
+  private static SchemaStateReply.Altered altered(HiddenSchemaStats.Altered altered) {
+    return new SchemaStateReply.Altered(altered.table(), altered.column(), altered.cells());
   }
 
-  private static Map<String, @Nullable Object> absent(HiddenSchemaStats.Absent absent) {
-    var json = new LinkedHashMap<String, @Nullable Object>();
-    json.put("table", absent.table());
-    json.put("key_columns", absent.keyColumns());
-    json.put("whole_table", !absent.isPresent());
-    json.put("columns", absent.columns());
-    json.put("rows", absent.rows());
-    json.put("cells", absent.cells());
-    return json;
+  private static SchemaStateReply.Absent absent(HiddenSchemaStats.Absent absent) {
+    return new SchemaStateReply.Absent(
+        absent.table(),
+        absent.keyColumns(),
+        !absent.isPresent(),
+        absent.columns(),
+        absent.rows(),
+        absent.cells());
   }
 }

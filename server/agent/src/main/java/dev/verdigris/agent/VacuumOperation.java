@@ -6,7 +6,6 @@ import dev.verdigris.net.FailureReason;
 import dev.verdigris.store.Vacuum;
 import java.io.IOException;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -29,7 +28,7 @@ final class VacuumOperation {
           reply(task.get(PROGRESS_INTERVAL_MILLIS, TimeUnit.MILLISECONDS), replies);
           return;
         } catch (TimeoutException _) {
-          replies.json(json(vacuum.progress()));
+          replies.send(describe(vacuum.progress()));
         }
       }
     } catch (ExecutionException failure) {
@@ -85,11 +84,10 @@ final class VacuumOperation {
     return "%,d MiB".formatted(bytes + (1 << 20) - 1 >> 20);
   }
 
-  private static Map<String, Object> json(Vacuum.Progress progress) {
+  private static VacuumProgress describe(Vacuum.Progress progress) {
     return new VacuumProgress(
-            progress.stage().name().toLowerCase(Locale.ROOT),
-            progress.doneBytes(),
-            progress.totalBytes())
-        .toJson();
+        progress.stage().name().toLowerCase(Locale.ROOT),
+        progress.doneBytes(),
+        progress.totalBytes());
   }
 }

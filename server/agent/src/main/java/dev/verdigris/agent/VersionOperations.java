@@ -1,6 +1,8 @@
 package dev.verdigris.agent;
 
 import dev.verdigris.admin.AdminHandler.Replies;
+import dev.verdigris.admin.VersionCheckReply;
+import dev.verdigris.admin.VersionStateReply;
 import dev.verdigris.crr.types.ParkedVersion;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
@@ -15,9 +17,7 @@ import dev.verdigris.store.RemoteResult;
 import dev.verdigris.store.Replication;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -91,14 +91,14 @@ record VersionOperations(NodeContext node, Replication store) {
                     comparison.inMemory().containsKey(actor)
                         && comparison.readChunks().containsKey(actor))
             .toList();
-    var json = new LinkedHashMap<String, Object>();
-    json.put("ok", comparison.different().isEmpty());
-    json.put("in_memory_actors", comparison.inMemory().size());
-    json.put("db_actors", comparison.readChunks().size());
-    json.put("value_mismatch_actors", ids(mismatched));
-    json.put("only_in_memory_actors", ids(onlyInMemory));
-    json.put("only_in_db_actors", ids(onlyStored));
-    replies.json(json);
+    replies.send(
+        new VersionCheckReply(
+            comparison.different().isEmpty(),
+            comparison.inMemory().size(),
+            comparison.readChunks().size(),
+            ids(mismatched),
+            ids(onlyInMemory),
+            ids(onlyStored)));
     if (!comparison.different().isEmpty()) {
       throw new IllegalStateException(
           "the in-memory version vectors of "
@@ -164,19 +164,17 @@ record VersionOperations(NodeContext node, Replication store) {
   private @Nullable Object state(ActorVersions versions, ActorId actor, DbVersion version) {
     PartialVersion partial = versions.partials().get(version);
     if (partial != null) {
-      return Map.of(
-          "partial",
-          Map.of(
-              "seqs",
-                  partial.received().ranges().stream()
-                      .map(range -> List.of(range.first(), range.last()))
-                      .toList(),
-              "last_seq", partial.lastSeq().value(),
-              "ts",
-                  readChunks(new Need.Part(actor, version, partial.received()))
-                      .getFirst()
-                      .timestamp()
-                      .ntp64()));
+      var received =
+          new VersionStateReply.Partial(
+              partial.received().ranges().stream()
+                  .map(range -> List.of(range.first(), range.last()))
+                  .toList(),
+              partial.lastSeq().value(),
+              readChunks(new Need.Part(actor, version, partial.received()))
+                  .getFirst()
+                  .timestamp()
+                  .ntp64());
+      return new VersionStateReply(null, received).toJson();
     }
     if (!versions.contains(version)) {
       return null;
@@ -184,9 +182,11 @@ record VersionOperations(NodeContext node, Replication store) {
     List<Changeset.Full> chunks = readChunks(new Need.Whole(actor, VersionRange.single(version)));
     return chunks.isEmpty()
         ? "cleared or unkown"
-        : Map.of(
-            "current",
-            Map.of("db_version", version.value(), "last_seq", chunks.getFirst().lastSeq().value()));
+        : new VersionStateReply(
+                new VersionStateReply.Complete(
+                    version.value(), chunks.getFirst().lastSeq().value()),
+                null)
+            .toJson();
   }
 
   private List<Changeset.Full> readChunks(Need need) {

@@ -2,19 +2,23 @@ package dev.verdigris.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.Map;
+import dev.verdigris.admin.StatsReply.Recent;
 import org.junit.jupiter.api.Test;
 
 class RecentCountersTest {
   @Test
   void increaseIsReportedUntilItLeavesTheWindow() {
     var recent = new RecentCounters();
-    Map<String, Long> totals = Map.of("pauses", 3L);
+    Recent totals = pauses(3);
     for (int i = 0; i < RecentCounters.SAMPLES_MAX; i++) {
-      assertThat(recent.increases(totals)).containsEntry("pauses", 3L);
+      assertThat(recent.increases(totals)).isEqualTo(pauses(3));
       recent.addSample(totals);
     }
-    assertThat(recent.increases(totals)).containsEntry("pauses", 0L);
-    assertThat(recent.increases(Map.of("pauses", 4L))).containsEntry("pauses", 1L);
+    assertThat(recent.increases(totals)).isEqualTo(pauses(0));
+    assertThat(recent.increases(pauses(4))).isEqualTo(pauses(1));
+  }
+
+  private static Recent pauses(long count) {
+    return new Recent(0, 0, 0, count, 0);
   }
 }

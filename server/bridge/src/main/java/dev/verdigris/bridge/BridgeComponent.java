@@ -20,7 +20,6 @@ import dev.verdigris.node.status.ProblemCode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -125,7 +124,7 @@ final class BridgeComponent implements Component<BridgeConfig> {
     if (gateway.config.regional() == null) {
       throw new IllegalStateException("this node is not a gateway; on a gateway, add --gateway");
     } else if (request.action().equals("status")) {
-      replies.json(status());
+      replies.send(status());
       return;
     }
     Bridge bridge =
@@ -143,7 +142,7 @@ final class BridgeComponent implements Component<BridgeConfig> {
       for (RowChange each : status.held()) {
         String change = each.isUpdate() ? "update" : each.to().exists() ? "insert" : "delete";
         Row row = each.to().exists() ? each.to() : each.from();
-        replies.json(Map.of("change", change, "row", row.named(status.columns())));
+        replies.send(new HeldChangeReply(change, row.named(status.columns())));
       }
     } else if (status.held().isEmpty()) {
       replies.log("the bridge holds nothing back");
@@ -159,29 +158,31 @@ final class BridgeComponent implements Component<BridgeConfig> {
     }
   }
 
-  private Map<String, Object> status() {
+  private GatewayReply status() {
     Coordinator.Status status = gateway.status;
-    return Map.of(
-        "region", gateway.config.region(),
-        "state", status.state().toString(),
-        "reason", status.reason(),
-        "regions",
-            status.regions().stream()
-                .map(row -> row.named(List.of("region", "status", "since", "rtt_ms")))
-                .toList(),
-        "bridges", gateway.bridges.stream().map(BridgeComponent::describe).toList());
+    return new GatewayReply(
+        gateway.config.region(),
+        status.state().toString(),
+        status.reason(),
+        status.regions().stream()
+            .map(
+                row ->
+                    new GatewayReply.Region(
+                        row.text(0), row.text(1), row.number(2), row.json().get(3)))
+            .toList(),
+        gateway.bridges.stream().map(BridgeComponent::describe).toList());
   }
 
-  private static Map<String, Object> describe(Bridge bridge) {
+  private static GatewayReply.BridgeStatus describe(Bridge bridge) {
     Reconciler.Status status = bridge.status;
-    return Map.of(
-        "name", bridge.query.name(),
-        "direction", bridge.query.isUp() ? "up" : "down",
-        "table", bridge.query.table(),
-        "status", status.state().toString(),
-        "reason", status.reason(),
-        "rows", status.rows(),
-        "held", status.held().size());
+    return new GatewayReply.BridgeStatus(
+        bridge.query.name(),
+        bridge.query.isUp() ? "up" : "down",
+        bridge.query.table(),
+        status.state().toString(),
+        status.reason(),
+        status.rows(),
+        status.held().size());
   }
 
   @Override

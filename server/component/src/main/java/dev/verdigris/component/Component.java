@@ -1,6 +1,7 @@
 package dev.verdigris.component;
 
 import dev.verdigris.admin.AdminRoute;
+import dev.verdigris.admin.ComponentStats;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.node.lifecycle.ReloadFailedException;
@@ -9,6 +10,7 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// A part of the server that uses the node, such as a listener or a background service.
 ///
@@ -110,9 +112,9 @@ public interface Component<C> extends AutoCloseable {
     return List.of();
   }
 
-  /// Returns entries to add to the reply to the `Stats` admin command, as JSON values.
-  default Map<String, Object> stats() {
-    return Map.of();
+  /// Returns the section that this component adds to the reply to the `Stats` admin command, if any.
+  default @Nullable ComponentStats stats() {
+    return null;
   }
 
   /// Returns the addresses that the component listens on, with their actual ports.

@@ -2,9 +2,10 @@ package dev.verdigris.console;
 
 import dev.verdigris.access.Identity;
 import dev.verdigris.access.Role;
+import dev.verdigris.admin.CancelReply;
+import dev.verdigris.admin.StatementReply;
 import dev.verdigris.live.LiveInfo;
 import dev.verdigris.node.runtime.NodeContext;
-import dev.verdigris.store.StatementInfo;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -20,27 +21,15 @@ record ActivityEndpoints(NodeContext node) {
 
   /// Returns all statements to an admin, and only their own to other users, because SQL text can
   /// contain data.
-  List<Map<String, Object>> statements(Identity user) {
+  List<StatementReply> statements(Identity user) {
     return node.store().statements().list().stream()
         .filter(each -> user.hasRole(Role.ADMIN) || each.origin().user().equals(user.name()))
-        .map(ActivityEndpoints::json)
+        .map(StatementReply::of)
         .toList();
   }
 
-  private static Map<String, Object> json(StatementInfo statement) {
-    return Map.of(
-        "id", statement.id(),
-        "state", statement.state().label(),
-        "source", statement.origin().source().label(),
-        "user", statement.origin().user(),
-        "client", statement.origin().client(),
-        "elapsed_ms", statement.elapsed().toMillis(),
-        "memory_bytes", statement.memoryBytes(),
-        "sql", statement.sql());
-  }
-
-  Map<String, Object> cancel(Parameters parameters) {
-    return Map.of("canceled", node.store().statements().cancel(parameters.number("id")));
+  CancelReply cancel(Parameters parameters) {
+    return new CancelReply(node.store().statements().cancel(parameters.number("id")));
   }
 
   Map<String, Object> liveQueries() {

@@ -1,5 +1,6 @@
 package dev.verdigris.console;
 
+import dev.verdigris.admin.ProblemReply;
 import dev.verdigris.component.HostState;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
@@ -7,7 +8,6 @@ import dev.verdigris.model.Changeset;
 import dev.verdigris.node.runtime.MergeListener;
 import dev.verdigris.node.runtime.NodeContext;
 import dev.verdigris.node.runtime.ProtocolSample;
-import dev.verdigris.node.status.NodeProblem;
 import dev.verdigris.node.transport.Addresses;
 import dev.verdigris.statemachine.UnreachableTarget;
 import dev.verdigris.swim.MemberView;
@@ -47,7 +47,9 @@ final class ClusterEndpoints {
     json.put("actor_id", node.actor().toUuidString());
     json.put("address", Addresses.of(node.gossipAddress()).toString());
     json.put("ready", node.catchUp().isReady());
-    json.put("problems", node.problems().list().stream().map(ClusterEndpoints::json).toList());
+    json.put(
+        "problems",
+        node.problems().list().stream().map(each -> ProblemReply.of(each).toJson()).toList());
     SwimStats membership = sample.stats().swim();
     json.put("alive", membership.alive() + 1);
     json.put("suspect", membership.suspected());
@@ -84,14 +86,6 @@ final class ClusterEndpoints {
 
   private static long head(Map<ActorId, ActorVersions> versions, ActorId actor) {
     return versions.getOrDefault(actor, ActorVersions.EMPTY).head().value();
-  }
-
-  private static Map<String, Object> json(NodeProblem problem) {
-    return Map.of(
-        "code", problem.code().code(),
-        "critical", problem.code().isCritical(),
-        "since", problem.since().toString(),
-        "message", problem.message());
   }
 
   /// Returns the other members, and the peers that this node cannot reach.

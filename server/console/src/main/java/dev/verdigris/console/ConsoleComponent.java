@@ -4,6 +4,7 @@ import static dev.verdigris.console.ConsoleConfig.PATH;
 
 import dev.verdigris.access.Identity;
 import dev.verdigris.access.Role;
+import dev.verdigris.admin.MemoryUseReply;
 import dev.verdigris.component.Component;
 import dev.verdigris.component.ComponentContext;
 import dev.verdigris.component.WebRoute;
@@ -62,7 +63,7 @@ final class ConsoleComponent implements Component<ConsoleConfig> {
         route("tables", Role.READ, (user, _) -> data.tables(user)),
         route("blame", Role.READ, data::blame),
         route("statements", Role.READ, (user, _) -> activity.statements(user)),
-        route("memory", Role.READ, (_, _) -> MemoryPlan.PROCESS.report()),
+        route("memory", Role.READ, (_, _) -> MemoryUseReply.allOf(MemoryPlan.PROCESS)),
         route("cancel", Role.ADMIN, (_, parameters) -> activity.cancel(parameters)),
         // Live queries are shared and contain their parameters, so they have no single owner.
         route("live-queries", Role.ADMIN, (_, _) -> activity.liveQueries()));

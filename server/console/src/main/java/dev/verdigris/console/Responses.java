@@ -1,5 +1,6 @@
 package dev.verdigris.console;
 
+import dev.verdigris.admin.FieldWriter;
 import dev.verdigris.component.WebRoute.Response;
 import dev.verdigris.json.JsonTrees;
 import java.nio.charset.StandardCharsets;
@@ -20,7 +21,7 @@ final class Responses {
     return of(
         200,
         "application/json",
-        JsonTrees.toText(value).getBytes(StandardCharsets.UTF_8),
+        JsonTrees.toText(FieldWriter.encode(value)).getBytes(StandardCharsets.UTF_8),
         Map.of());
   }
 

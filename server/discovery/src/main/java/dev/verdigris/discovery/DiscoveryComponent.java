@@ -55,7 +55,6 @@ import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -428,13 +427,6 @@ final class DiscoveryComponent implements Component<DiscoveryConfig> {
             ExplainRoute.of(new ServiceCommands(catalog, registry, audit)),
             SqlInstancesRoute.of(catalog, registry.sqlServices())),
         Component::webRoutes);
-  }
-
-  @Override
-  public Map<String, Object> stats() {
-    var stats = new LinkedHashMap<String, Object>();
-    frontEnds.forEach(each -> stats.putAll(each.component.stats()));
-    return stats;
   }
 
   @Override

@@ -98,7 +98,7 @@ class PeerChecksTest {
 
     status = 429;
     a.expect("web", "b/1=passing");
-    assertThat(explain(0).toJson()).containsEntry("evidence", "current");
+    assertThat(explain(0).evidence()).isEqualTo("current");
     assertThat(requests).containsOnly("localhost:" + port + "/health");
   }
 
@@ -187,9 +187,10 @@ class PeerChecksTest {
     b.registry().updateTtl("service:1", Status.CRITICAL, "");
     a.expect("web", "b/1=critical");
 
-    assertThat(a.registry().health().explain("web", remote).getLast().toJson())
-        .containsEntry("evidence", "other_region")
-        .containsEntry("reason", "no local instance is healthy, so the service fails over to dc1");
+    assertThat(a.registry().health().explain("web", remote).getLast())
+        .extracting(Explanation::evidence, Explanation::reason)
+        .containsExactly(
+            "other_region", "no local instance is healthy, so the service fails over to dc1");
   }
 
   @Test

@@ -17,7 +17,6 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Base64;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -51,7 +50,7 @@ record PkiOperations(ManagedNode node, NodePki pki) {
       }
       case PkiRequest.ListTokens _ -> {
         for (Ledger.Token token : signer().tokens()) {
-          replies.json(describe(token));
+          replies.send(describe(token));
         }
       }
       case PkiRequest.RevokeToken(String id) -> {
@@ -62,7 +61,7 @@ record PkiOperations(ManagedNode node, NodePki pki) {
       }
       case PkiRequest.ListNodes _ -> {
         for (Ledger.Entry entry : nodes()) {
-          replies.json(describe(entry));
+          replies.send(describe(entry));
         }
       }
       case PkiRequest.RevokeNode(String nameOrId) -> replies.log(revoke(nameOrId));
@@ -92,7 +91,7 @@ record PkiOperations(ManagedNode node, NodePki pki) {
                 + "; follow the rotation with `verdigris ca status`. If it ends with this CA, and"
                 + " not with another signer's, back up that key and create new join tokens");
       }
-      case PkiRequest.Status _ -> replies.json(status());
+      case PkiRequest.Status _ -> replies.send(status());
     }
   }
 
@@ -226,50 +225,43 @@ record PkiOperations(ManagedNode node, NodePki pki) {
         .toList();
   }
 
-  private Map<String, Object> status() throws TlsException {
+  private CaStatusReply status() throws TlsException {
     var roster = new Roster(nodes(), pki.cluster().running(), pki.revocations());
     String current = pki.currentPin();
     boolean wasRotated = TrustStore.generation(pki.trust().current()) > 1;
-    Function<Ledger.Entry, Map<String, Object>> summary =
-        each -> new TreeMap<>(Map.of("name", each.subject().name(), "up", roster.isUp(each)));
-    var json = new LinkedHashMap<String, Object>();
-    json.put("ca", Chains.nameOf(pki.trust().current()));
-    json.put("expires", pki.trust().current().getNotAfter().toInstant().toString());
-    json.put("rotating", pki.trust().isRotating());
-    json.put("has_ca_key", pki.keys().root().isPresent());
-    json.put(
-        "signers",
-        roster.nodes().stream().filter(each -> each.signer() != null).map(summary).toList());
-    json.put(
-        "behind",
+    Function<Ledger.Entry, CaStatusReply.Node> summary =
+        each -> new CaStatusReply.Node(each.subject().name(), roster.isUp(each));
+    return new CaStatusReply(
+        Chains.nameOf(pki.trust().current()),
+        pki.trust().current().getNotAfter().toInstant().toString(),
+        pki.trust().isRotating(),
+        pki.keys().root().isPresent(),
+        roster.nodes().stream().filter(each -> each.signer() != null).map(summary).toList(),
         roster.nodes().stream()
             .filter(each -> wasRotated && !each.root().equals(current))
             .map(summary)
-            .toList());
-    json.put("unreported", roster.unreported().stream().map(Endpoint::toString).sorted().toList());
-    return json;
+            .toList(),
+        roster.unreported().stream().map(Endpoint::toString).sorted().toList());
   }
 
-  private static Map<String, Object> describe(Ledger.Token token) {
-    var json = new LinkedHashMap<String, Object>();
-    json.put("id", token.id());
-    json.put("expires", token.expires().truncatedTo(ChronoUnit.SECONDS).toString());
-    json.put("uses_left", token.isUnlimited() ? "unlimited" : token.usesLeft());
-    json.put("replace", token.replaces());
-    json.put("signer", !token.authority().isEmpty());
-    return json;
+  private static JoinTokenReply describe(Ledger.Token token) {
+    return new JoinTokenReply(
+        token.id(),
+        token.expires().truncatedTo(ChronoUnit.SECONDS).toString(),
+        token.isUnlimited() ? null : Long.valueOf(token.usesLeft()),
+        token.replaces(),
+        !token.authority().isEmpty());
   }
 
-  private Map<String, Object> describe(Ledger.Entry entry) {
-    var json = new LinkedHashMap<String, Object>();
-    json.put("name", entry.subject().name());
-    json.put("id", entry.id());
-    json.put("addr", entry.endpoint().toString());
-    json.put("expires", entry.expires().toString());
-    json.put("revoked", pki.revocations().isRevoked(entry.id()));
-    json.put("signer", entry.signer() != null);
-    json.put("unattended", Lifetimes.isUnattended(entry.id()));
-    return json;
+  private CertifiedNodeReply describe(Ledger.Entry entry) {
+    return new CertifiedNodeReply(
+        entry.subject().name(),
+        entry.id(),
+        entry.endpoint().toString(),
+        entry.expires().toString(),
+        pki.revocations().isRevoked(entry.id()),
+        entry.signer() != null,
+        Lifetimes.isUnattended(entry.id()));
   }
 
   /// Returns the role of each node by its name. A revoked node yields to a successor with the same

@@ -68,7 +68,7 @@ public record Row(List<@Nullable Object> values) {
   }
 
   /// Returns the values as JSON values, with BLOBs in hexadecimal.
-  List<@Nullable Object> json() {
+  public List<@Nullable Object> json() {
     List<@Nullable Object> copy = parameters();
     copy.replaceAll(each -> each instanceof byte[] blob ? HexFormat.of().formatHex(blob) : each);
     return copy;

@@ -4,10 +4,7 @@ import dev.verdigris.discovery.catalog.Ranking;
 import dev.verdigris.discovery.model.Check;
 import dev.verdigris.discovery.model.Instance;
 import dev.verdigris.discovery.model.Status;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Why this node does or does not return an instance.
@@ -30,16 +27,6 @@ public record Explanation(
           check.changedAtMillis(),
           check.detail());
     }
-
-    private Map<String, Object> toJson() {
-      var json = new LinkedHashMap<String, Object>();
-      json.put("observer", observer);
-      json.put("subject", subject);
-      json.put("result", result);
-      json.put("since", sinceMillis);
-      json.put("detail", detail);
-      return json;
-    }
   }
 
   /// Returns why a lookup includes an instance of another datacenter.
@@ -61,23 +48,5 @@ public record Explanation(
 
   public boolean isReturned() {
     return rank != null;
-  }
-
-  public Map<String, Object> toJson() {
-    var json = new LinkedHashMap<String, Object>();
-    json.put("service", instance.service().name());
-    json.put("id", instance.service().id());
-    json.put("node", instance.node().name());
-    json.put("datacenter", instance.node().datacenter());
-    json.put("address", instance.address());
-    json.put("port", (long) instance.service().port());
-    json.put("query", Objects.requireNonNullElse(instance.query(), ""));
-    json.put("status", instance.status().label());
-    json.put("returned", isReturned());
-    json.put("evidence", evidence());
-    json.put("unsupervised", instance.isUnsupervised());
-    json.put("reason", reason);
-    json.put("observations", observations.stream().map(Observation::toJson).toList());
-    return json;
   }
 }

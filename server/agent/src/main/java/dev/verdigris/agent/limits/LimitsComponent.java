@@ -2,21 +2,24 @@ package dev.verdigris.agent.limits;
 
 import dev.verdigris.admin.AdminHandler;
 import dev.verdigris.admin.AdminRoute;
+import dev.verdigris.admin.CancelReply;
+import dev.verdigris.admin.ComponentStats;
+import dev.verdigris.admin.MemoryUseReply;
+import dev.verdigris.admin.StatementReply;
 import dev.verdigris.admin.StatementsRequest;
 import dev.verdigris.component.Component;
 import dev.verdigris.component.Metric;
 import dev.verdigris.memory.MemoryPlan;
 import dev.verdigris.node.runtime.NodeContext;
-import dev.verdigris.store.StatementInfo;
 import dev.verdigris.store.StatementLimits;
 import dev.verdigris.store.StatementRegistry;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.ToLongFunction;
 
 /// Connects the store's [StatementRegistry] and the [MemoryPlan] to the configuration, the admin
 /// socket and the metrics.
@@ -60,8 +63,8 @@ final class LimitsComponent implements Component<LimitsConfig> {
   }
 
   @Override
-  public Map<String, Object> stats() {
-    return Map.of("memory", Map.of("uses", PLAN.report(), "mismatches", mismatches()));
+  public ComponentStats stats() {
+    return new ComponentStats.Memory(MemoryUseReply.allOf(PLAN), mismatches());
   }
 
   @Override
@@ -88,10 +91,22 @@ final class LimitsComponent implements Component<LimitsConfig> {
                     "verdigris_memory_budget_used_bytes",
                     "The estimated memory of running statements and templates.",
                     statements::usedBytes)));
-    List<Map<String, Object>> uses = PLAN.report();
+    List<MemoryPlan.Usage> uses = PLAN.report();
     for (int i = 0; i < uses.size(); i++) {
-      metrics.add(memoryGauge(uses, i, "limit_bytes", "The memory limit of each `use`."));
-      metrics.add(memoryGauge(uses, i, "used_bytes", "The memory that each `use` holds."));
+      metrics.add(
+          memoryGauge(
+              uses,
+              i,
+              "limit_bytes",
+              MemoryPlan.Usage::limitBytes,
+              "The memory limit of each `use`."));
+      metrics.add(
+          memoryGauge(
+              uses,
+              i,
+              "used_bytes",
+              MemoryPlan.Usage::usedBytes,
+              "The memory that each `use` holds."));
     }
     for (StatementRegistry.StopCause cause : StatementRegistry.StopCause.values()) {
       metrics.add(
@@ -107,13 +122,17 @@ final class LimitsComponent implements Component<LimitsConfig> {
   }
 
   private static Metric memoryGauge(
-      List<Map<String, Object>> uses, int i, String field, String help) {
+      List<MemoryPlan.Usage> uses,
+      int i,
+      String field,
+      ToLongFunction<MemoryPlan.Usage> bytes,
+      String help) {
     return new Metric(
         Metric.Kind.GAUGE,
         "verdigris_memory_" + field,
         help,
-        Map.of("use", String.valueOf(uses.get(i).get("use"))),
-        () -> PLAN.report().get(i).get(field) instanceof Long bytes ? bytes : 0);
+        Map.of("use", uses.get(i).use()),
+        () -> bytes.applyAsLong(PLAN.report().get(i)));
   }
 
   @Override
@@ -124,23 +143,9 @@ final class LimitsComponent implements Component<LimitsConfig> {
   private void handle(StatementsRequest request, AdminHandler.Replies replies) throws IOException {
     switch (request) {
       case StatementsRequest.ListAll _ ->
-          replies.json(statements.list().stream().map(LimitsComponent::json).toList());
+          replies.sendArray(statements.list().stream().map(StatementReply::of).toList());
       case StatementsRequest.Cancel(long id) ->
-          replies.json(Map.of("canceled", statements.cancel(id)));
+          replies.send(new CancelReply(statements.cancel(id)));
     }
-  }
-
-  private static Map<String, Object> json(StatementInfo statement) {
-    var json = new LinkedHashMap<String, Object>();
-    json.put("id", statement.id());
-    json.put("state", statement.state().label());
-    json.put("source", statement.origin().source().label());
-    json.put("user", statement.origin().user());
-    json.put("client", statement.origin().client());
-    json.put("elapsed_ms", statement.elapsed().toMillis());
-    json.put("running_ms", statement.running().toMillis());
-    json.put("memory_bytes", statement.memoryBytes());
-    json.put("sql", statement.sql());
-    return json;
   }
 }

@@ -29,7 +29,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -259,8 +258,8 @@ public final class UserDirectory implements AutoCloseable {
         LOG.log(Level.INFO, "replaced cluster users count={0}", Integer.toString(names.size()));
       }
       case UserRequest.ListUsers() -> {
-        for (Map<String, @Nullable Object> user : describeAll()) {
-          replies.json(user);
+        for (UserReply user : describeAll()) {
+          replies.send(user);
         }
       }
     }
@@ -366,9 +365,9 @@ public final class UserDirectory implements AutoCloseable {
     }
   }
 
-  private synchronized List<Map<String, @Nullable Object>> describeAll() {
+  private synchronized List<UserReply> describeAll() {
     UserRecords stored = readUsers();
-    var all = new ArrayList<Map<String, @Nullable Object>>();
+    var all = new ArrayList<UserReply>();
     config.users().forEach(user -> all.add(describe(user, "configuration", List.of(), null)));
     Set<String> names = Set.copyOf(stored.names());
     for (User user : clusterUsers) {
@@ -384,34 +383,28 @@ public final class UserDirectory implements AutoCloseable {
     return all;
   }
 
-  private static Map<String, @Nullable Object> describe(UserRecords.Origin origin) {
-    var json = new LinkedHashMap<String, @Nullable Object>();
-    json.put("item", origin.item());
-    json.put("time", origin.time());
-    json.put("node", origin.node());
-    return json;
+  private static UserReply.Change describe(UserRecords.Origin origin) {
+    return new UserReply.Change(origin.item(), origin.time(), origin.node());
   }
 
-  private static Map<String, @Nullable Object> describe(
+  private static UserReply describe(
       User user, String source, List<UserRecords.Origin> origins, @Nullable Instant expiry) {
     Grants grants = user.grants();
-    var json = new LinkedHashMap<String, @Nullable Object>();
-    json.put("name", user.name());
-    json.put("source", source);
-    json.put("role", user.role().name().toLowerCase(Locale.ROOT));
-    json.put("register", user.mayRegister() && user.policy() == null);
-    json.put("read", grants == null ? null : grants.read());
-    json.put("write", grants == null ? null : grants.write());
-    json.put("password", !user.passwords().isEmpty());
-    json.put("tokens", user.tokens().stream().map(UserRecords::idOf).toList());
-    json.put("tokens_expire", expiry == null ? null : expiry.toString());
-    json.put("certificates", user.certificates());
     Policy policy = user.policy();
-    json.put(
-        "policy", policy == null ? null : policy.rules().stream().map(Policy.Rule::toHcl).toList());
-    json.put("influences_all_services", user.identity().influenceOnAllServices());
-    json.put("changes", origins.stream().map(UserDirectory::describe).toList());
-    return json;
+    return new UserReply(
+        user.name(),
+        source,
+        user.role().name().toLowerCase(Locale.ROOT),
+        user.mayRegister() && user.policy() == null,
+        grants == null ? null : grants.read(),
+        grants == null ? null : grants.write(),
+        !user.passwords().isEmpty(),
+        user.tokens().stream().map(UserRecords::idOf).toList(),
+        expiry == null ? null : expiry.toString(),
+        user.certificates(),
+        policy == null ? null : policy.rules().stream().map(Policy.Rule::toHcl).toList(),
+        user.identity().influenceOnAllServices(),
+        origins.stream().map(UserDirectory::describe).toList());
   }
 
   @Override

@@ -3,6 +3,7 @@ package dev.verdigris.agent.verify;
 import dev.verdigris.admin.AdminHandler;
 import dev.verdigris.admin.AdminRoute;
 import dev.verdigris.admin.VerifyClusterRequest;
+import dev.verdigris.admin.VerifyProgress;
 import dev.verdigris.component.Component;
 import dev.verdigris.component.ComponentContext;
 import dev.verdigris.component.Metric;
@@ -92,7 +93,7 @@ final class VerifyComponent implements Component<VerifySettings> {
                   send(replies, VerifyJson.progress(progress));
                 }
               });
-      replies.json(VerifyJson.report(report, context.nodeNames(), schemaMismatch()));
+      replies.send(VerifyJson.report(report, context.nodeNames(), schemaMismatch()));
     } catch (UncheckedIOException disconnected) {
       throw new IOException("the client has disconnected", disconnected);
     }
@@ -107,9 +108,9 @@ final class VerifyComponent implements Component<VerifySettings> {
         .orElse(null);
   }
 
-  private static void send(AdminHandler.Replies replies, Object value) {
+  private static void send(AdminHandler.Replies replies, VerifyProgress value) {
     try {
-      replies.json(value);
+      replies.send(value);
     } catch (IOException failure) {
       throw new UncheckedIOException(failure);
     }

@@ -1,9 +1,10 @@
 package dev.verdigris.agent.verify;
 
+import dev.verdigris.admin.VerifyProgress;
+import dev.verdigris.admin.VerifyReply;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.node.verify.RowReport;
 import dev.verdigris.node.verify.VerifyReport;
-import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -12,34 +13,29 @@ import org.jspecify.annotations.Nullable;
 final class VerifyJson {
   private VerifyJson() {}
 
-  static Map<String, Object> progress(VerifyReport.Progress progress) {
-    var json = new LinkedHashMap<String, Object>();
-    json.put("table", progress.table());
-    json.put("tables_done", (long) progress.tablesDone());
-    json.put("tables", (long) progress.tables());
-    json.put("rows", progress.rows());
-    json.put("peers_done", (long) progress.peersDone());
-    json.put("peers", (long) progress.peers());
-    return Map.of("progress", json);
+  static VerifyProgress progress(VerifyReport.Progress progress) {
+    return new VerifyProgress(
+        progress.table(),
+        progress.tablesDone(),
+        progress.tables(),
+        progress.rows(),
+        progress.peersDone(),
+        progress.peers());
   }
 
-  static Map<String, Object> report(
+  static VerifyReply report(
       VerifyReport report, Map<ActorId, String> names, @Nullable String schemaMismatch) {
-    var json = new LinkedHashMap<String, Object>();
-    json.put("result", schemaMismatch == null ? result(report) : "different");
-    json.put("node", report.node().toString());
-    json.put("tables", (long) report.tables());
-    json.put("rows", report.rows());
-    json.put("repaired", report.repaired());
-    json.put("unrepaired", report.unrepaired());
-    json.put(
-        "peers", report.peers().stream().map(peer -> peer(peer, names.get(peer.actor()))).toList());
-    json.put("differences", report.differences().stream().map(VerifyJson::difference).toList());
-    json.put("unreadable_tables", report.unreadable());
-    if (schemaMismatch != null) {
-      json.put("schema_mismatch", schemaMismatch);
-    }
-    return json;
+    return new VerifyReply(
+        schemaMismatch == null ? result(report) : "different",
+        report.node().toString(),
+        report.tables(),
+        report.rows(),
+        report.repaired(),
+        report.unrepaired(),
+        report.peers().stream().map(peer -> peer(peer, names.get(peer.actor()))).toList(),
+        report.differences().stream().map(VerifyJson::difference).toList(),
+        report.unreadable(),
+        schemaMismatch);
   }
 
   private static String result(VerifyReport report) {
@@ -52,27 +48,23 @@ final class VerifyJson {
     return report.repaired() > 0 ? "repaired" : "equal";
   }
 
-  private static Map<String, Object> peer(VerifyReport.PeerResult peer, @Nullable String name) {
-    var json = new LinkedHashMap<String, Object>();
-    json.put("actor_id", peer.actor().toString());
-    if (name != null) {
-      json.put("name", name);
-    }
-    json.put("address", peer.address().toString());
-    json.put("status", peer.status().state().name().toLowerCase(Locale.ROOT));
-    json.put("detail", peer.status().detail());
-    json.put("bytes", peer.bytes());
-    return json;
+  private static VerifyReply.Peer peer(VerifyReport.PeerResult peer, @Nullable String name) {
+    return new VerifyReply.Peer(
+        peer.actor().toString(),
+        name,
+        peer.address().toString(),
+        peer.status().state().name().toLowerCase(Locale.ROOT),
+        peer.status().detail(),
+        peer.bytes());
   }
 
-  private static Map<String, Object> difference(RowReport row) {
-    var json = new LinkedHashMap<String, Object>();
-    json.put("node", row.difference().node().toString());
-    json.put("table", row.table());
-    json.put("key", row.difference().keyText());
-    json.put("columns", row.columns());
-    json.put("kind", row.kind());
-    json.put("outcome", row.outcome());
-    return json;
+  private static VerifyReply.Difference difference(RowReport row) {
+    return new VerifyReply.Difference(
+        row.difference().node().toString(),
+        row.table(),
+        row.difference().keyText(),
+        row.columns(),
+        row.kind(),
+        row.outcome());
   }
 }

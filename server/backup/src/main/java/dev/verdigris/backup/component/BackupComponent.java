@@ -1,6 +1,7 @@
 package dev.verdigris.backup.component;
 
 import dev.verdigris.admin.AdminRoute;
+import dev.verdigris.admin.ComponentStats;
 import dev.verdigris.backup.BackupOwner;
 import dev.verdigris.component.Component;
 import dev.verdigris.component.ComponentContext;
@@ -13,9 +14,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -79,14 +78,11 @@ final class BackupComponent implements Component<BackupConfig> {
   }
 
   @Override
-  public Map<String, Object> stats() {
+  public @Nullable ComponentStats stats() {
     ScheduledBackups current = schedule;
-    if (current == null) {
-      return Map.of();
-    }
-    var stats = new LinkedHashMap<String, @Nullable Object>(current.stats());
-    stats.put("default_folder", context.latestConfig(BackupConfig.class).isDefaultFolder());
-    return Map.of("backup", stats);
+    return current == null
+        ? null
+        : current.stats(context.latestConfig(BackupConfig.class).isDefaultFolder());
   }
 
   @Override
@@ -98,19 +94,16 @@ final class BackupComponent implements Component<BackupConfig> {
               Optional<LatestBackup> latest =
                   LatestBackup.read(context.node().store().protectedRecords());
               if (latest.isPresent()) {
-                replies.json(latest.get().toJson());
+                replies.send(latest.get());
               }
             }),
         AdminRoute.of(
             BackupSection.UNMANAGED,
             (_, replies) -> {
               List<String> names = listUnmanaged();
-              replies.json(
-                  Map.of(
-                      "count",
-                      names.size(),
-                      "names",
-                      names.stream().limit(LISTED_NAMES_MAX).toList()));
+              replies.send(
+                  new UnmanagedBackupsReply(
+                      names.size(), names.stream().limit(LISTED_NAMES_MAX).toList()));
             }));
   }
 

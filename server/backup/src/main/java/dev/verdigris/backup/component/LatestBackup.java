@@ -1,5 +1,7 @@
 package dev.verdigris.backup.component;
 
+import dev.verdigris.admin.AdminReply;
+import dev.verdigris.admin.FieldWriter;
 import dev.verdigris.admin.JsonFields;
 import dev.verdigris.json.JsonText;
 import dev.verdigris.json.JsonTrees;
@@ -7,16 +9,14 @@ import dev.verdigris.store.database.ProtectedRecords;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// A recent scheduled backup of any node. The cluster shares one such record, so that every node
 /// can tell whether backups are made.
 ///
 /// @param interval that of the node's schedule
-public record LatestBackup(String node, Instant madeAt, Duration interval) {
+public record LatestBackup(String node, Instant madeAt, Duration interval) implements AdminReply {
   private static final String SPACE = "backups";
   private static final String NAME = "latest";
 
@@ -46,9 +46,11 @@ public record LatestBackup(String node, Instant madeAt, Duration interval) {
     }
   }
 
-  Map<String, Object> toJson() {
-    return new TreeMap<>(
-        Map.of("node", node, "made_at", madeAt.toString(), "interval_secs", interval.toSeconds()));
+  @Override
+  public void writeTo(FieldWriter json) {
+    json.put("interval_secs", interval.toSeconds());
+    json.put("made_at", madeAt.toString());
+    json.put("node", node);
   }
 
   public static LatestBackup fromJson(@Nullable Object json) {

@@ -1,5 +1,6 @@
 package dev.verdigris.backup.component;
 
+import dev.verdigris.admin.ComponentStats;
 import dev.verdigris.backup.BackupOwner;
 import dev.verdigris.backup.BackupTarget;
 import dev.verdigris.backup.SharedDiskDirectory;
@@ -18,8 +19,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -256,19 +255,19 @@ final class ScheduledBackups implements AutoCloseable {
   }
 
   /// Returns the values that `verdigris cluster stats` shows.
-  Map<String, @Nullable Object> stats() {
+  ComponentStats.Backup stats(boolean isDefaultFolder) {
     Status now = status;
-    var json = new LinkedHashMap<String, @Nullable Object>();
-    json.put("made", now.succeeded());
-    json.put("failed", now.failed());
-    json.put("latest", now.latest());
-    json.put("made_at", format(now.succeededAt()));
-    json.put("failed_at", format(now.failedAt()));
-    json.put("failed_reason", now.reason());
-    json.put("next_at", format(now.next()));
-    json.put("waiting", isWaiting());
-    json.put("retention_failed_reason", retentionFailure);
-    return json;
+    return new ComponentStats.Backup(
+        now.succeeded(),
+        now.failed(),
+        now.latest(),
+        format(now.succeededAt()),
+        format(now.failedAt()),
+        now.reason(),
+        format(now.next()),
+        isWaiting(),
+        retentionFailure,
+        isDefaultFolder);
   }
 
   private static @Nullable String format(@Nullable Instant time) {

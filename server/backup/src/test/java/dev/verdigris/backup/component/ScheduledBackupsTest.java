@@ -102,7 +102,7 @@ class ScheduledBackupsTest {
                     backupDirectory.resolve("state-a-20260503T120000Z.db"), (stage, done) -> {})
                 .findings())
         .isEmpty();
-    assertThat(backups.stats())
+    assertThat(backups.stats(false).toJson())
         .containsEntry("made", 3L)
         .containsEntry("failed", 0L)
         .containsEntry("latest", "state-a-20260503T120000Z.db");
@@ -129,7 +129,7 @@ class ScheduledBackupsTest {
           .atMost(Duration.ofMinutes(1))
           .during(Duration.ofSeconds(1))
           .until(() -> Files.notExists(backupDirectory));
-      assertThat(backups.stats()).containsEntry("waiting", true);
+      assertThat(backups.stats(false).toJson()).containsEntry("waiting", true);
 
       catchUp.markEverCaughtUp();
 
@@ -145,7 +145,7 @@ class ScheduledBackupsTest {
     List<Long> minutes =
         Stream.generate(backups::runBackup).limit(8).map(Duration::toMinutes).toList();
     assertThat(minutes).containsExactly(1L, 2L, 4L, 8L, 16L, 32L, 60L, 60L);
-    assertThat(backups.stats())
+    assertThat(backups.stats(false).toJson())
         .containsEntry("failed", 8L)
         .containsEntry("latest", null)
         .hasEntrySatisfying(

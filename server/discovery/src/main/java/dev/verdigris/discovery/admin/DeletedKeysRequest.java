@@ -1,11 +1,12 @@
 package dev.verdigris.discovery.admin;
 
+import dev.verdigris.admin.AdminReply;
 import dev.verdigris.admin.AdminRequest;
+import dev.verdigris.admin.FieldWriter;
 import dev.verdigris.admin.JsonFields;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Lists or recovers deleted keys. The node replies with a [Reply] for each.
@@ -27,9 +28,16 @@ public record DeletedKeysRequest(
   }
 
   /// A key that is deleted, or has been recovered.
-  record Reply(String key, Instant deletedAt) {
-    Map<String, String> toJson() {
-      return new TreeMap<>(Map.of("key", key, "deleted_at", deletedAt.toString()));
+  public record Reply(String key, Instant deletedAt) implements AdminReply {
+    public static Reply fromJson(@Nullable Object json) {
+      return new Reply(
+          JsonFields.text(json, "key"), Instant.parse(JsonFields.text(json, "deleted_at")));
+    }
+
+    @Override
+    public void writeTo(FieldWriter json) {
+      json.put("deleted_at", deletedAt.toString());
+      json.put("key", key);
     }
   }
 

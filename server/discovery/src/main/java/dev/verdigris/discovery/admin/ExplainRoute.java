@@ -39,7 +39,8 @@ public final class ExplainRoute {
       return WebResponses.error(403, user.describeRefusal(Access.READ, Resource.NODE, "*"));
     }
     try {
-      return WebResponses.json(commands.explain(service.getFirst()));
+      return WebResponses.json(
+          commands.explain(service.getFirst()).stream().map(ExplanationReply::toJson).toList());
     } catch (RegistryException | NodeStoppingException unavailable) {
       return WebResponses.error(503, String.valueOf(unavailable.getMessage()));
     }
@@ -56,7 +57,7 @@ public final class ExplainRoute {
           commands.exceptions().stream()
               .sorted(Comparator.comparing(Explanation::isReturned).reversed())
               .limit(EXCEPTIONS_MAX)
-              .map(Explanation::toJson)
+              .map(each -> ExplanationReply.of(each).toJson())
               .toList());
     } catch (RegistryException | NodeStoppingException unavailable) {
       return WebResponses.error(503, String.valueOf(unavailable.getMessage()));

@@ -63,7 +63,7 @@ public final class KeyRecovery implements AdminHandler<DeletedKeysRequest> {
           case RECOVER -> deleted.recover(selected);
         };
     for (DeletedKeys.Entry each : result) {
-      replies.json(new DeletedKeysRequest.Reply(each.key(), each.deletedAt()).toJson());
+      replies.send(new DeletedKeysRequest.Reply(each.key(), each.deletedAt()));
     }
   }
 

@@ -46,7 +46,7 @@ public final class ProbeHandler implements AdminHandler<ProbeRequest> {
                 : CompletableFuture.completedFuture(new Result(id, Status.CRITICAL, reason)));
       }
       for (CompletableFuture<Result> each : results) {
-        replies.json(each.get().toJson());
+        replies.send(each.get());
       }
     } finally {
       results.forEach(each -> each.cancel(false));

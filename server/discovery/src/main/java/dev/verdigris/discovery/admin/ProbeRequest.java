@@ -5,7 +5,9 @@ import static dev.verdigris.admin.JsonFields.objects;
 import static dev.verdigris.admin.JsonFields.text;
 import static dev.verdigris.admin.JsonFields.texts;
 
+import dev.verdigris.admin.AdminReply;
 import dev.verdigris.admin.AdminRequest;
+import dev.verdigris.admin.FieldWriter;
 import dev.verdigris.discovery.model.Status;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 public record ProbeRequest(List<String> ids, List<String> paths, List<Map<?, ?>> definitions)
     implements AdminRequest {
 
-  public record Result(String id, Status status, String output) {
+  public record Result(String id, Status status, String output) implements AdminReply {
     public static Result fromJson(@Nullable Object json) {
       return new Result(
           text(json, "id"),
@@ -28,8 +30,11 @@ public record ProbeRequest(List<String> ids, List<String> paths, List<Map<?, ?>>
           text(json, "output"));
     }
 
-    Object toJson() {
-      return Map.of("id", id, "status", status.label(), "output", output);
+    @Override
+    public void writeTo(FieldWriter json) {
+      json.put("id", id);
+      json.put("status", status.label());
+      json.put("output", output);
     }
   }
 

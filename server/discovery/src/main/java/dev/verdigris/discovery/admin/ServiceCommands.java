@@ -25,10 +25,10 @@ import dev.verdigris.discovery.runtime.RegistryService;
 import dev.verdigris.text.Secrets;
 import java.io.IOException;
 import java.util.IdentityHashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// Executes a [ServiceRequest]. Thread-safe.
 public final class ServiceCommands implements AdminHandler<ServiceRequest> {
@@ -86,8 +86,8 @@ public final class ServiceCommands implements AdminHandler<ServiceRequest> {
       }
       case ServiceRequest.ListInstances(var service, var node) -> list(service, node, replies);
       case ServiceRequest.Explain(var service) -> {
-        for (Map<String, Object> each : explain(service)) {
-          replies.json(each);
+        for (ExplanationReply each : explain(service)) {
+          replies.send(each);
         }
       }
       case ServiceRequest.Export _ -> {
@@ -132,8 +132,8 @@ public final class ServiceCommands implements AdminHandler<ServiceRequest> {
       exceptionsOf(view).forEach(each -> exceptions.put(each.instance(), each));
       for (Instance each : view.instances()) {
         if (node.isEmpty() || each.node().name().equalsIgnoreCase(node)) {
-          replies.json(
-              json(
+          replies.send(
+              describe(
                   exceptions.getOrDefault(
                       each, new Explanation(each, Rank.CURRENT, "", List.of()))));
         }
@@ -141,12 +141,12 @@ public final class ServiceCommands implements AdminHandler<ServiceRequest> {
     }
   }
 
-  /// Returns an [Explanation] for each instance of a service, as JSON.
-  public List<Map<String, Object>> explain(String service) throws RegistryException {
+  /// Returns an [Explanation] for each instance of a service.
+  public List<ExplanationReply> explain(String service) throws RegistryException {
     requireComplete(service);
 
     return registry.health().explain(service, standby(catalog.service(service))).stream()
-        .map(Explanation::toJson)
+        .map(ExplanationReply::of)
         .toList();
   }
 
@@ -176,39 +176,36 @@ public final class ServiceCommands implements AdminHandler<ServiceRequest> {
     }
   }
 
-  private static Map<String, Object> json(Explanation verdict) {
-    Map<String, Object> json = json(verdict.instance());
-    json.put("returned", verdict.isReturned());
-    json.put("evidence", verdict.evidence());
-    json.put("reason", verdict.reason());
-    return json;
+  private static InstanceReply describe(Explanation verdict) {
+    return describe(
+        verdict.instance(),
+        new InstanceReply.Verdict(verdict.isReturned(), verdict.evidence(), verdict.reason()));
   }
 
-  static Map<String, Object> json(Instance instance) {
-    var json = new LinkedHashMap<String, Object>();
-    json.put("service", instance.service().name());
-    json.put("id", instance.service().id());
-    json.put("node", instance.node().name());
-    json.put("datacenter", instance.node().datacenter());
-    json.put("address", instance.address());
-    json.put("port", (long) instance.service().port());
-    json.put("tags", instance.service().tags());
-    json.put("meta", instance.service().meta());
-    json.put("query", Objects.requireNonNullElse(instance.query(), ""));
-    json.put("status", instance.status().label());
-    json.put("unsupervised", instance.isUnsupervised());
-    json.put("checks", instance.allChecks().stream().map(ServiceCommands::json).toList());
-    return json;
+  static InstanceReply describe(Instance instance, InstanceReply.@Nullable Verdict verdict) {
+    return new InstanceReply(
+        instance.service().name(),
+        instance.service().id(),
+        instance.node().name(),
+        instance.node().datacenter(),
+        instance.address(),
+        instance.service().port(),
+        instance.service().tags(),
+        instance.service().meta(),
+        Objects.requireNonNullElse(instance.query(), ""),
+        instance.status().label(),
+        instance.isUnsupervised(),
+        instance.allChecks().stream().map(ServiceCommands::describe).toList(),
+        verdict);
   }
 
-  private static Map<String, Object> json(Check check) {
-    var json = new LinkedHashMap<String, Object>();
-    json.put("id", check.id());
-    json.put("type", check.type());
-    json.put("status", check.status().label());
-    json.put("output", Secrets.redactUrls(check.output()));
-    json.put("notes", check.notes());
-    json.put("changed_at", check.changedAtMillis());
-    return json;
+  private static InstanceReply.CheckResult describe(Check check) {
+    return new InstanceReply.CheckResult(
+        check.id(),
+        check.type(),
+        check.status().label(),
+        Secrets.redactUrls(check.output()),
+        check.notes(),
+        check.changedAtMillis());
   }
 }

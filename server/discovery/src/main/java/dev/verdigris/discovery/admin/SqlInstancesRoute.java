@@ -78,7 +78,7 @@ public final class SqlInstancesRoute {
   private static WebRoute.Response respond(List<Instance> instances, String error) {
     var json = new JsonBytes().raw("{\"instances\":[");
     for (int i = 0; i < instances.size() && json.length() < RESPONSE_BYTES_MAX; i++) {
-      String instance = Json.write(ServiceCommands.json(instances.get(i)));
+      String instance = Json.write(ServiceCommands.describe(instances.get(i), null).toJson());
       json.raw(i == 0 ? "" : ",").raw(instance.getBytes(StandardCharsets.UTF_8));
     }
     json.raw("],\"total\":").number(instances.size()).raw(",\"error\":").string(error).raw('}');

@@ -11,6 +11,7 @@ import dev.verdigris.component.Metric;
 import dev.verdigris.component.WebRoute;
 import dev.verdigris.discovery.frontend.DiscoveryContext;
 import dev.verdigris.discovery.frontend.WebResponses;
+import dev.verdigris.discovery.history.HistoryPage;
 import dev.verdigris.discovery.history.HistoryQuery;
 import dev.verdigris.discovery.history.HistoryQueue;
 import dev.verdigris.discovery.history.HistoryRecorder;
@@ -21,12 +22,11 @@ import dev.verdigris.discovery.runtime.BugReporter;
 import dev.verdigris.discovery.runtime.Worker;
 import dev.verdigris.net.FailureReason;
 import dev.verdigris.node.lifecycle.NodeStoppingException;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -105,7 +105,7 @@ final class HistoryComponent implements Component<HistoryConfig> {
     return List.of(
         new AdminRoute<HistoryRequest>(
             HistoryRequest::fromJson,
-            (request, replies) -> replies.json(read(request.query(), _ -> true, _ -> true))));
+            (request, replies) -> replies.send(read(request.query(), _ -> true, _ -> true))));
   }
 
   @Override
@@ -127,11 +127,12 @@ final class HistoryComponent implements Component<HistoryConfig> {
       }
       return WebResponses.json(
           read(
-              query,
-              each ->
-                  user.allows(Access.READ, Resource.SERVICE, each.service())
-                      && user.allows(Access.READ, Resource.NODE, each.node()),
-              each -> each.isVisibleTo(user)));
+                  query,
+                  each ->
+                      user.allows(Access.READ, Resource.SERVICE, each.service())
+                          && user.allows(Access.READ, Resource.NODE, each.node()),
+                  each -> each.isVisibleTo(user))
+              .toJson());
     } catch (IllegalArgumentException invalid) {
       return WebResponses.error(400, String.valueOf(invalid.getMessage()));
     } catch (RegistryException | NodeStoppingException unavailable) {
@@ -139,7 +140,7 @@ final class HistoryComponent implements Component<HistoryConfig> {
     }
   }
 
-  private Map<String, Object> read(
+  private HistoryReply read(
       HistoryQuery query, Predicate<Subject> isVisible, Predicate<AuditEvent> isRequestVisible)
       throws RegistryException, InterruptedException {
     if (recorder == null) {
@@ -154,15 +155,7 @@ final class HistoryComponent implements Component<HistoryConfig> {
         new FutureTask<>(
             () -> {
               reads.release();
-              Map<String, Object> json =
-                  writer.read(query, isVisible).toJson(System.currentTimeMillis());
-              List<AuditEvent> requests =
-                  query.cursor() == 0 ? writer.readRequests(query, isRequestVisible) : List.of();
-              json.put(
-                  "requests",
-                  requests.stream().limit(query.limit()).map(HistoryComponent::toJson).toList());
-              json.put("more_requests", requests.size() > query.limit());
-              return json;
+              return readPage(query, isVisible, isRequestVisible);
             });
     worker.execute(page);
     try {
@@ -174,18 +167,33 @@ final class HistoryComponent implements Component<HistoryConfig> {
     }
   }
 
-  private static Map<String, Object> toJson(AuditEvent request) {
-    var json = new LinkedHashMap<String, Object>();
-    json.put("time", request.atMillis());
-    json.put("user", request.user());
-    json.put("client", request.client());
-    json.put("action", request.action().label());
-    json.put("service", request.target().service());
-    json.put("node", request.target().node());
-    json.put("target", request.target().name());
-    json.put("detail", request.detail());
-    json.put("description", request.describe());
-    return json;
+  /// Runs on the worker.
+  private HistoryReply readPage(
+      HistoryQuery query, Predicate<Subject> isVisible, Predicate<AuditEvent> isRequestVisible)
+      throws IOException {
+    HistoryPage page = writer.read(query, isVisible);
+    List<AuditEvent> requests =
+        query.cursor() == 0 ? writer.readRequests(query, isRequestVisible) : List.of();
+    return new HistoryReply(
+        page.beginsMillis(),
+        System.currentTimeMillis(),
+        page.next(),
+        page.entries().stream().map(HistoryReply.Entry::of).toList(),
+        requests.stream().limit(query.limit()).map(HistoryComponent::describe).toList(),
+        requests.size() > query.limit());
+  }
+
+  private static HistoryReply.Request describe(AuditEvent request) {
+    return new HistoryReply.Request(
+        request.atMillis(),
+        request.user(),
+        request.client(),
+        request.action().label(),
+        request.target().service(),
+        request.target().node(),
+        request.target().name(),
+        request.detail(),
+        request.describe());
   }
 
   private static RegistryException unavailable(String reason) {

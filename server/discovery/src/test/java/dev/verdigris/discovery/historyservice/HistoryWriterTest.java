@@ -208,7 +208,7 @@ class HistoryWriterTest {
           writer.read(
               new HistoryQuery("web", "HOST", START + 1, START + 6, cursor, 2),
               each -> !each.id().equals("id3"));
-      page.entries().forEach(each -> ids.add(each.toJson().get("id")));
+      page.entries().forEach(each -> ids.add(HistoryReply.Entry.of(each).toJson().get("id")));
       cursor = page.next();
     } while (cursor != 0);
 
@@ -250,6 +250,8 @@ class HistoryWriterTest {
   }
 
   private List<Object> field(String service, String name) throws IOException {
-    return read(service).stream().map(each -> each.toJson().get(name)).toList();
+    return read(service).stream()
+        .map(each -> HistoryReply.Entry.of(each).toJson().get(name))
+        .toList();
   }
 }

@@ -18,7 +18,6 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -169,27 +168,24 @@ public final class TemplatesComponent implements Component<TemplatesConfig>, Tem
   }
 
   /// Returns the status of each template, in configuration order.
-  private synchronized List<Map<String, @Nullable Object>> status() {
+  private synchronized List<TemplateReply> status() {
     return templates.stream()
-        .map(template -> json(template, states.getOrDefault(template, State.NEW)))
+        .map(template -> describe(template, states.getOrDefault(template, State.NEW)))
         .toList();
   }
 
-  private static Map<String, @Nullable Object> json(Template template, State state) {
-    var json = new LinkedHashMap<String, @Nullable Object>();
-    json.put("source", template.source().toString());
-    json.put("target", template.target().toString());
-    json.put(
-        "state",
-        state.problem() != null ? "failing" : state.checkedAt() == null ? "starting" : "current");
-    json.put("problem", state.problem());
-    json.put("retry_at", text(state.retryAt()));
-    json.put("checked_at", text(state.checkedAt()));
-    json.put("written_at", text(state.writtenAt()));
-    json.put("written", state.written());
-    json.put("bytes", (long) state.bytes());
-    json.put("queries", (long) state.queries());
-    return json;
+  private static TemplateReply describe(Template template, State state) {
+    return new TemplateReply(
+        template.source().toString(),
+        template.target().toString(),
+        state.problem() != null ? "failing" : state.checkedAt() == null ? "starting" : "current",
+        state.problem(),
+        text(state.retryAt()),
+        text(state.checkedAt()),
+        text(state.writtenAt()),
+        state.written(),
+        state.bytes(),
+        state.queries());
   }
 
   private static @Nullable String text(@Nullable Instant time) {
@@ -198,7 +194,7 @@ public final class TemplatesComponent implements Component<TemplatesConfig>, Tem
 
   @Override
   public List<AdminRoute<?>> adminRoutes() {
-    return List.of(AdminRoute.of(STATUS, (_, replies) -> replies.json(status())));
+    return List.of(AdminRoute.of(STATUS, (_, replies) -> replies.sendArray(status())));
   }
 
   @Override
