@@ -117,6 +117,16 @@ class ServiceCommandTest {
   }
 
   @Test
+  void historyShowsNewPortOfAnInstanceThatWasBrieflyAbsent() {
+    run("register --name cart --port 80");
+    run("deregister cart");
+    run("register --name cart --port 81");
+    run("deregister cart");
+
+    assertThat(run("history cart")).contains("entered  cart on a: its port changed from 80 to 81");
+  }
+
+  @Test
   void historyShowsWhatARegistrationHasChangedAndWhoSentIt() {
     run("register --name shop --port 80 --tag old");
     run("register --name shop --port 80 --tag old");

@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
 /// Turns the edits of the catalog into changes of this node's answers. It runs after each step of the
 /// health thread, while the evidence is still that which caused the edit.
 ///
-/// It keeps no copy of the answers, because an edit supplies the previous views. It only remembers the
-/// *fallbacks*: the instances that a lookup returns by another rank than the first.
+/// It keeps no copy of the answers, because an edit supplies the previous views. It only remembers
+/// [RecentRemovals], and the *fallbacks*: the instances that a lookup returns by another rank than the first.
 public final class HistoryRecorder implements AutoCloseable {
   /// The views of an instance before and after a step.
   private record Edit(@Nullable Instance before, @Nullable Instance after) {}
@@ -56,6 +56,7 @@ public final class HistoryRecorder implements AutoCloseable {
   /// Has an entry, which is usually empty, for each service that can have fallbacks.
   private final Map<String, Map<Subject, RankedInstance>> fallbacks = new HashMap<>();
 
+  private final RecentRemovals removals = new RecentRemovals();
   private boolean mayStart = true;
 
   /// Starts to record as soon as the catalog is ready.
@@ -229,8 +230,11 @@ public final class HistoryRecorder implements AutoCloseable {
   private void recordInstance(
       long now, @Nullable RankedInstance before, @Nullable RankedInstance after) {
     if (after != null && (before == null || after.differsFrom(before))) {
-      queue.add(now, () -> change(now, after, stateOf(before), cause(before, after)));
+      Instance previous =
+          before == null ? removals.takePredecessor(after.instance(), now) : before.instance();
+      queue.add(now, () -> change(now, after, stateOf(before), cause(previous, before, after)));
     } else if (after == null && before != null) {
+      removals.add(before.instance(), now);
       queue.add(
           now,
           () ->
@@ -269,10 +273,13 @@ public final class HistoryRecorder implements AutoCloseable {
   }
 
   /// Adds what has happened, where the reason for the new state does not show it.
-  private String cause(@Nullable RankedInstance before, RankedInstance after) {
+  ///
+  /// @param previous the last registration, even if the instance was absent just before
+  private String cause(
+      @Nullable Instance previous, @Nullable RankedInstance before, RankedInstance after) {
     String reason = reason(after);
     String difference =
-        before == null ? "" : RegistrationDifference.describe(before.instance(), after.instance());
+        previous == null ? "" : RegistrationDifference.describe(previous, after.instance());
     if (!difference.isEmpty()) {
       return difference + "; " + reason;
     } else if (after.isFailover()) {
