@@ -334,9 +334,15 @@ final class ClusterTable {
     return elements;
   }
 
+  /// Returns whether the table of applied elements exists. A recovered database lacks it until the
+  /// node follows the cluster's DDL.
+  static boolean recordsApplied(EngineSql sql) {
+    return sql.query("SELECT 1 FROM sqlite_schema WHERE name = '__vg_followed'").exist();
+  }
+
   /// Returns whether this node could not apply the definition of any table.
   static boolean hasFailures(EngineSql sql) {
-    return sql.query("SELECT 1 FROM sqlite_schema WHERE name = '__vg_followed'").exist()
+    return recordsApplied(sql)
         && sql.query("SELECT 1 FROM __vg_followed WHERE refused IS NOT NULL").exist();
   }
 

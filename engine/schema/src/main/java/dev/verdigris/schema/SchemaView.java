@@ -58,7 +58,7 @@ public record SchemaView(List<Table> tables, Map<String, String> failures, List<
                                 .tables()
                                 .isLive(replicated.identities().tables().identityOf(name))));
               });
-      return naming == null
+      return naming == null || !ClusterTable.recordsApplied(sql)
           ? new SchemaView(tables, Map.of(), List.of())
           : withDifferences(sql, tables, naming);
     } finally {

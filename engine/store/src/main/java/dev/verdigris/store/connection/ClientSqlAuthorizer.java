@@ -507,7 +507,8 @@ public final class ClientSqlAuthorizer implements Authorizer {
             + "; change it there and run `verdigris reload`"
         : "table "
             + table
-            + " is replicated; change it in the schema files and run `verdigris reload`";
+            + " is replicated; change it in the schema files and run `verdigris reload`,"
+            + " or set db.ddl = \"cluster\" if it was created with DDL";
   }
 
   private static @Nullable String firstOf(@Nullable String a, @Nullable String b) {

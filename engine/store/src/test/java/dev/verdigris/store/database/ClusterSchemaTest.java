@@ -351,6 +351,15 @@ class ClusterSchemaTest {
     }
   }
 
+  /// A recovery keeps the definitions, but not the local record of those that the node has applied.
+  @Test
+  void schemaIsReadableWithoutRecordOfAppliedDefinitions() {
+    run(a, "CREATE TABLE t(id INTEGER PRIMARY KEY, x)");
+    a.sql().connection().exec("DROP TABLE __vg_followed");
+
+    assertThat(SchemaView.read(a.sql()).tables()).extracting(SchemaView.Table::name).contains("t");
+  }
+
   @Test
   void indexesOfTwoTablesCanSwapNames() {
     run(
