@@ -151,7 +151,8 @@ class ServiceCommandTest {
 
   @Test
   void listDoesNotCallALastKnownInstancePassing() {
-    var instance = Map.of("status", "passing", "evidence", "last_known", "reason", "why");
+    var instance =
+        Map.of("status", "passing", "returned", true, "evidence", "last_known", "reason", "why");
 
     assertThat(ServiceCommand.row(InstanceReply.fromJson(instance))).endsWith("last known", "why");
   }
