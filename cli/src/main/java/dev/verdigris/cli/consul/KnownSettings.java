@@ -87,7 +87,10 @@ final class KnownSettings {
                   "DNSRecursorStrategy",
                   "a node does not spread queries over its recursors")
               .withDefault("sequential"),
-          lost("dns_config.recursor_timeout", "DNSRecursorTimeout", "a node has fixed timeouts")
+          lost(
+                  "dns_config.recursor_timeout",
+                  "DNSRecursorTimeout",
+                  "a node tries the next recursor after 1 s, and gives up after 4 s")
               .withDefault("2s"),
           lost(
               "dns_config.soa.min_ttl",

@@ -145,7 +145,8 @@ final class MoveCheck {
           .decisions()
           .add(
               "Consul has no ACLs, so any client without a token may still do everything; one that"
-                  + " sends an unknown token is rejected");
+                  + " sends an unknown token is rejected; to require tokens, change"
+                  + " discovery.consul_api_anonymous");
       return;
     }
     count(Tokens.read(api, acls, progress));

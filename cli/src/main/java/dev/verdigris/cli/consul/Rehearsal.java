@@ -85,7 +85,14 @@ final class Rehearsal {
   /// The local datacenter is compared in full, because a sample could miss a host that has not joined.
   private void compareHealth() throws IOException, InterruptedException {
     var comparison = new Comparison(agent.api(), move.node());
-    comparison.ofCatalog().forEach(each -> losses.add(Loss.Kind.DIFFERENCES.of(each)));
+    List<String> differences = comparison.ofCatalog();
+    differences.forEach(each -> losses.add(Loss.Kind.DIFFERENCES.of(each)));
+    if (!differences.isEmpty()) {
+      move.report()
+          .line(
+              "The catalogs differ. Check that every Consul host, including the servers, has joined"
+                  + " with `verdigris join --from-consul`.");
+    }
     chooseSample(agent.datacenter());
     Set<String> known = otherDatacenters(move.node().api());
     for (String datacenter : otherDatacenters(agent.api())) {

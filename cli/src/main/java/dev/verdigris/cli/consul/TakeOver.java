@@ -257,8 +257,8 @@ final class TakeOver {
           List.of(
               Loss.Kind.UNPUBLISHED.of(
                   "this host's instances are not published in Consul, so the other hosts would lose"
-                      + " them; run `verdigris status` on the hosts of Consul's servers, whose"
-                      + " nodes publish them")));
+                      + " them; the nodes beside Consul's servers publish them, so let each of"
+                      + " those hosts join, and run `verdigris status` there")));
     }
   }
 

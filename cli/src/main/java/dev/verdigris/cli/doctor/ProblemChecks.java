@@ -94,6 +94,8 @@ final class ProblemChecks {
               text,
               "allow UDP to the gossip port, and its responses, in the firewalls between these"
                   + " hosts; the nodes then return to UDP automatically");
+      case DNS_RECURSOR_FAILING ->
+          fault(text, "start that DNS server, or correct discovery.dns_recursors and reload");
       case ROW_TOO_LARGE -> fault(text, "see \"Large rows\" in docs/reference/http.md");
       case STALE -> fault(text, "if this lasts, check the log (docs/operations/tombstones.md)");
       case ISOLATED ->
