@@ -4,7 +4,9 @@ import dev.verdigris.collect.SmallCollections;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.time.Moment;
+import java.time.Duration;
 import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -12,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 /// What this node knows about one member or owner, which may be this node itself. Its
 /// collections are [allocated on demand][SmallCollections].
 final class Owner {
+  /// How long a request to deregister an instance keeps it out after an outage, while the owner learns of it.
+  private static final Duration OBEY_WAIT = Duration.ofSeconds(5);
+
   final ActorId actor;
 
   /// The instances that ask for probes from outside, and fail them.
@@ -38,6 +43,37 @@ final class Owner {
   Owner(ActorId actor, Moment now) {
     this.actor = actor;
     outage = Outage.unwitnessed(now);
+  }
+
+  /// Begins an outage, or continues one from which the owner was returning.
+  Outage beginOutage(Moment now) {
+    if (outage == null) {
+      outage = new Outage(identity == null ? null : identity.generation(), now);
+      // A node that has just started may know the owner only from its stored members.
+      outage.isWitnessed = hasAnnounced;
+    } else if (outage.isEnding) {
+      outage.since = now;
+    }
+    outage.isEnding = false;
+    outage.returnedAt = null;
+    return outage;
+  }
+
+  /// Returns when the outage began, or null if there is none or it is ending.
+  @Nullable Moment unsupervisedSince() {
+    return outage == null || outage.isEnding ? null : outage.since;
+  }
+
+  /// Returns the instances that a returning owner has yet to check or to deregister.
+  Set<String> unsettled(@Nullable HealthLog log, Moment now) {
+    Set<String> unchecked = log == null ? Collections.emptySet() : log.unchecked();
+    if (deregistering.isEmpty()
+        || (outage != null && outage.isEnding && now.isAfter(outage.since.plus(OBEY_WAIT)))) {
+      return unchecked;
+    }
+    var all = new LinkedHashSet<>(unchecked);
+    all.addAll(deregistering.keySet());
+    return all;
   }
 
   boolean isOnLoopback() {

@@ -14,7 +14,6 @@ import dev.verdigris.protocol.Identity;
 import dev.verdigris.time.Moment;
 import java.time.Duration;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -25,9 +24,9 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Judges the instances of every owner from the membership, the logs and the directory, and assigns
-/// this node's probes. An owner is judged again when one of those changes, and in every round while
-/// a verdict depends on time.
+/// Tracks the state of every owner from the membership, the logs and the directory. When one of those changes,
+/// and in every round while a verdict depends on time, it passes the owner through [EvidenceCollector] and
+/// [VerdictPolicy], and publishes a changed status.
 ///
 /// An owner's state is stored in its [Outage]. *Supervising* has none, *suspected* and *down* differ in
 /// [Outage#isDown], *returned* has [Outage#returnedAt], and *resuming* is [Outage#isEnding]. An owner
@@ -41,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 /// | suspected, down | it is alive | returned |
 /// | returned | it is suspected | suspected, or down if it has been down in this outage |
 /// | returned | its generation is unchanged, its current log is complete and announces no restart, or the [wait][#ANNOUNCEMENT_WAIT] is over | resuming |
-/// | resuming | none of its instances is [unsettled][#unsettled] | supervising |
+/// | resuming | none of its instances is [unsettled][Owner#unsettled] | supervising |
 /// | any | its log says that this generation has left | down, and no instance is kept |
 /// | down after leaving | it is a member, and its log no longer says so | returned |
 /// | any with an outage | another actor takes over its node | down. The successor continues the outage, as returned if it is alive |
@@ -60,9 +59,6 @@ final class OwnerMonitor implements Sweep.Owners {
   /// up has obeyed or rejected it by then.
   private static final Duration REQUEST_WAIT = Duration.ofSeconds(30);
 
-  /// How long such a request keeps its instance out after the outage, while the owner learns of it.
-  private static final Duration OBEY_WAIT = Duration.ofSeconds(5);
-
   private final ActorId self;
   private final Ring ring;
   private final Gossip gossip;
@@ -70,6 +66,7 @@ final class OwnerMonitor implements Sweep.Owners {
   private final LocalProber localProber;
   private final FallbackProber fallback;
   private final ProbeAssigner assigner;
+  private final EvidenceCollector collector;
   private final Sweep sweep;
   private final SweepTrigger trigger;
   private final InstanceDirectory directory;
@@ -87,7 +84,6 @@ final class OwnerMonitor implements Sweep.Owners {
   private final LinkedHashSet<ActorId> awaited = new LinkedHashSet<>();
 
   private HealthProtocol.Settings settings;
-  private LastKnownPolicy lastKnown;
 
   OwnerMonitor(
       Ring ring,
@@ -111,13 +107,15 @@ final class OwnerMonitor implements Sweep.Owners {
     this.directory = directory;
     this.settings = settings;
     this.out = out;
-    lastKnown = new LastKnownPolicy(isolation, sweep, settings.unsupervisedMax());
     assigner = new ProbeAssigner(self, prober, fallback, directory);
+    collector =
+        new EvidenceCollector(
+            ring, gossip, assigner, localProber, sweep, isolation, settings.unsupervisedMax());
   }
 
   void configure(HealthProtocol.Settings next) {
     settings = next;
-    lastKnown = new LastKnownPolicy(isolation, sweep, next.unsupervisedMax());
+    collector.setUnsupervisedMax(next.unsupervisedMax());
   }
 
   private Owner owner(ActorId actor, Moment now) {
@@ -224,7 +222,7 @@ final class OwnerMonitor implements Sweep.Owners {
 
   void onSuspected(Identity member, Moment now) {
     Owner owner = owner(member.actor(), now);
-    beginOutage(owner, now);
+    owner.beginOutage(now);
     owner.identity = member;
     owner.isSuspected = true;
     isolation.addLost(owner.actor, now);
@@ -233,7 +231,7 @@ final class OwnerMonitor implements Sweep.Owners {
 
   void onDown(Identity member, Event.DownReason reason, Moment now) {
     Owner owner = owner(member.actor(), now);
-    Outage outage = beginOutage(owner, now);
+    Outage outage = owner.beginOutage(now);
     if (outage.downAt == null) {
       judge(owner, now); // the instances that pass now are kept
       boolean isDoubted = reason == Event.DownReason.REPORTED && !owner.isSuspected;
@@ -270,19 +268,6 @@ final class OwnerMonitor implements Sweep.Owners {
     owner(actor, now).deregistering.remove(instance);
   }
 
-  private static Outage beginOutage(Owner owner, Moment now) {
-    if (owner.outage == null) {
-      owner.outage = new Outage(owner.identity == null ? null : owner.identity.generation(), now);
-      // A node that has just started may know the owner only from its stored members.
-      owner.outage.isWitnessed = owner.hasAnnounced;
-    } else if (owner.outage.isEnding) {
-      owner.outage.since = now;
-    }
-    owner.outage.isEnding = false;
-    owner.outage.returnedAt = null;
-    return owner.outage;
-  }
-
   /// Continues the outage of an actor with the one that has taken over its node.
   void onOwnerReplaced(ActorId before, @Nullable ActorId after, Moment now) {
     isolation.removeLost(before);
@@ -307,8 +292,7 @@ final class OwnerMonitor implements Sweep.Owners {
   /// Returns since when an owner does not supervise its instances, or null if it does.
   @Nullable Moment unsupervisedSince(ActorId actor) {
     Owner owner = owners.get(actor);
-    Outage outage = owner == null || actor.equals(self) ? null : owner.outage;
-    return outage == null || outage.isEnding ? null : outage.since;
+    return owner == null || actor.equals(self) ? null : owner.unsupervisedSince();
   }
 
   boolean hasOutageExpired(ActorId actor, Moment now) {
@@ -381,7 +365,7 @@ final class OwnerMonitor implements Sweep.Owners {
       if (owner.outage == null) {
         owner.deregistering.values().removeIf(isExpired);
       }
-      if (owner.status.agent() == Agent.UNREACHABLE && !lastKnown.isCutOff(owner, now)) {
+      if (owner.status.agent() == Agent.UNREACHABLE && !collector.factsOn(owner, now).isCutOff()) {
         outdated.add(owner.actor);
       }
     }
@@ -412,48 +396,50 @@ final class OwnerMonitor implements Sweep.Owners {
   }
 
   private void judge(Owner owner, Moment now) {
+    updateState(owner, now);
+    watchIfCutOff(owner, now);
+    Set<String> remote = directory.remotelyProbed(owner.actor);
+    HostEvidence evidence = collector.collect(owner, remote, now);
+    OwnerStatus status = VerdictPolicy.judge(evidence);
+
+    setMember(remotelyProbed, owner.actor, !remote.isEmpty());
+    setMember(pending, owner.actor, dependsOnTime(owner, evidence.host().isDown()));
+    if (!status.equals(owner.status)) {
+      owner.status = status;
+      out.accept(new HealthEffect.StatusChanged(owner.actor, status));
+    }
+  }
+
+  /// A node that cannot send may still hear the owner refute a suspicion.
+  private void watchIfCutOff(Owner owner, Moment now) {
+    if (owner.identity != null
+        && isolation.isCutOffFrom(owner.actor)
+        && !trigger.isEnabled()
+        && !collector.factsOn(owner, now).isDown()) {
+      var _ = localProber.watch(owner.identity);
+    }
+  }
+
+  private boolean dependsOnTime(Owner owner, boolean isDown) {
+    Outage outage = owner.outage;
+    return outage != null
+        && (!outage.kept.isEmpty()
+            || (!owner.actor.equals(self) && (!isDown || outage.returnedAt != null)));
+  }
+
+  /// Applies the transitions that follow from the owner's log and from the time.
+  private void updateState(Owner owner, Moment now) {
     HealthLog log = gossip.logOf(owner.actor);
     Presence presence = log == null ? null : log.presence();
     owner.hasAnnounced |= presence != null;
     updateHasLeft(owner, presence, now);
-    boolean hasLeft = owner.hasLeft;
     endOutageIfSupervising(owner, log, now);
-    Outage outage = owner.outage;
-    if (outage == null
-        && owner.restart.containsKey("")
-        && (log == null || !log.announcesRestart())) {
-      owner.restart.clear(); // the restart was too fast for this node to notice
-    }
-    if (outage == null) {
+    if (owner.outage == null) {
+      if (owner.restart.containsKey("") && (log == null || !log.announcesRestart())) {
+        owner.restart.clear(); // the restart was too fast for this node to notice
+      }
       dropHostsReplacedBy(owner);
     }
-    Set<String> remote = directory.remotelyProbed(owner.actor);
-    List<ActorId> probers =
-        outage == null && remote.isEmpty() ? List.of() : ring.probersOf(owner.actor);
-    var verdicts = new LinkedHashMap<String, Verdict>();
-    boolean isSelf = owner.actor.equals(self);
-    boolean isDown = isSelf ? hasLeft : outage != null && outage.isDown(now);
-    if (outage != null && hasLeft) {
-      outage.kept.clear();
-    } else if (outage != null) {
-      judgeUnsupervised(owner, outage, probers, verdicts, now);
-    }
-    judgeRemotelyProbed(owner, remote, probers, verdicts, now);
-    assigner.assign(owner, remote, probers, isDown, settings.unsupervisedMax(), now);
-    judgeFromHere(owner, isDown, verdicts, now);
-    applySweep(owner, isDown, verdicts, now);
-    verdicts.replaceAll(
-        (id, verdict) ->
-            verdict == Verdict.UNREACHABLE_FROM_HERE && lastKnown.stays(owner, id, false, now)
-                ? Verdict.LAST_KNOWN
-                : verdict);
-    setMember(remotelyProbed, owner.actor, !remote.isEmpty());
-    setMember(
-        pending,
-        owner.actor,
-        outage != null
-            && (!outage.kept.isEmpty() || (!isSelf && (!isDown || outage.returnedAt != null))));
-    publish(owner, isDown, verdicts, now);
   }
 
   /// A node of another name at the same gossip address is another host, which would pass the test of the old one.
@@ -473,73 +459,6 @@ final class OwnerMonitor implements Sweep.Owners {
     }
   }
 
-  /// Leaves out the instances that would be returned, but that this node cannot connect to.
-  private void judgeFromHere(
-      Owner owner, boolean isDown, Map<String, Verdict> verdicts, Moment now) {
-    ActorId actor = owner.actor;
-    if (!isDown
-        && owner.identity != null
-        && isolation.isCutOffFrom(actor)
-        && !trigger.isEnabled()) {
-      var _ =
-          localProber.watch(owner.identity); // a node that cannot send may still hear a refutation
-    }
-    if (!localProber.isTesting(actor)) {
-      return;
-    }
-    List<String> usable =
-        directory.instancesOf(actor).stream()
-            .filter(
-                id -> verdicts.containsKey(id) ? verdicts.get(id) == Verdict.UNSUPERVISED : !isDown)
-            .filter(id -> directory.isPassing(actor, id))
-            .toList();
-    var tested = new LinkedHashSet<>(usable);
-    tested.removeIf(id -> !isProbeable(actor, id));
-    // An instance that is only left out returns with a prober's next confirmation.
-    boolean isAnyUnconfirmed =
-        tested.isEmpty()
-            ? owner.outage != null && !owner.outage.kept.isEmpty()
-            : tested.stream().anyMatch(id -> !localProber.isReachable(actor, id));
-    // The probers answer for an owner that is down, unless this node has a problem of its own.
-    if ((isDown && isolation.isCutOffFrom(actor))
-        || (ring.find(actor) == null && !isAnyUnconfirmed)
-        || !directory.isOwner(actor)) {
-      localProber.unwatch(actor, now);
-      return;
-    }
-    localProber.assign(actor, tested, now);
-    tested.stream()
-        .filter(id -> localProber.isUnreachable(actor, id))
-        .forEach(id -> verdicts.put(id, Verdict.UNREACHABLE_FROM_HERE));
-    if (verdicts.get(HOST) == Verdict.UNREACHABLE_FROM_HERE) {
-      usable.stream()
-          .filter(id -> !tested.contains(id) && directory.followsHost(actor, id))
-          .forEach(id -> verdicts.put(id, Verdict.UNREACHABLE_FROM_HERE));
-    }
-  }
-
-  /// Leaves out the instances of an owner that a sweep has found unreachable, or keeps them as the last
-  /// resort. That includes those without a port to test.
-  private void applySweep(Owner owner, boolean isDown, Map<String, Verdict> verdicts, Moment now) {
-    if (!ring.isUnreachable(owner.actor)) {
-      return;
-    }
-    boolean isLastKnown = lastKnown.isCutOff(owner, now);
-    if (isLastKnown && settings.unsupervisedMax().isZero()) {
-      return;
-    }
-    for (String id : directory.instancesOf(owner.actor)) {
-      Verdict verdict = verdicts.get(id);
-      boolean isAffected =
-          verdict == null
-              ? !isDown
-              : verdict == Verdict.UNSUPERVISED || verdict == Verdict.UNREACHABLE_FROM_HERE;
-      if (isAffected && directory.isPassing(owner.actor, id)) {
-        verdicts.put(id, isLastKnown ? Verdict.LAST_KNOWN : Verdict.UNREACHABLE_FROM_HERE);
-      }
-    }
-  }
-
   private void updateHasLeft(Owner owner, @Nullable Presence presence, Moment now) {
     if (presence == null) {
       return; // the log of a node that has left is forgotten
@@ -550,7 +469,7 @@ final class OwnerMonitor implements Sweep.Owners {
             && (owner.identity == null
                 || !owner.identity.generation().isAfter(presence.generation()));
     if (owner.hasLeft && !owner.actor.equals(self)) {
-      beginOutage(owner, now).downAt = now;
+      owner.beginOutage(now).downAt = now;
       isolation.removeLost(owner.actor);
     } else if (hadLeft && owner.outage != null && ring.find(owner.actor) != null) {
       owner.outage.returnedAt = now;
@@ -591,150 +510,14 @@ final class OwnerMonitor implements Sweep.Owners {
         }
         return;
       }
-      outage.end(unsettled(owner, outage, log, now), owner.status, member.generation(), now);
+      outage.end(owner.unsettled(log, now), owner.status, member.generation(), now);
       owner.restart.clear();
     }
-    Set<String> unsettled = unsettled(owner, outage, log, now);
+    Set<String> unsettled = owner.unsettled(log, now);
     outage.kept.keySet().retainAll(unsettled);
     outage.dropped.retainAll(unsettled);
     if (outage.kept.isEmpty() && outage.dropped.isEmpty()) {
       owner.outage = null;
-    }
-  }
-
-  /// Returns the instances that a returning owner has yet to check or to deregister.
-  private static Set<String> unsettled(
-      Owner owner, Outage outage, @Nullable HealthLog log, Moment now) {
-    Set<String> unchecked = log == null ? Collections.emptySet() : log.unchecked();
-    if (owner.deregistering.isEmpty()
-        || (outage.isEnding && now.isAfter(outage.since.plus(OBEY_WAIT)))) {
-      return unchecked;
-    }
-    var all = new LinkedHashSet<>(unchecked);
-    all.addAll(owner.deregistering.keySet());
-    return all;
-  }
-
-  private void judgeUnsupervised(
-      Owner owner,
-      Outage outage,
-      List<ActorId> probers,
-      Map<String, Verdict> verdicts,
-      Moment now) {
-    ActorId actor = owner.actor;
-    HealthLog log = gossip.logOf(actor);
-    boolean isSelf = actor.equals(self);
-    // This node has no view of its own instances from before its start, so it adopts its peers'.
-    Set<String> affected =
-        outage.isEnding
-            ? unsettled(owner, outage, log, now)
-            : isSelf && log != null ? log.unchecked() : directory.instancesOf(actor);
-    boolean isDown = outage.isDown(now) && !isSelf;
-    boolean isCutOff = lastKnown.isCutOff(owner, now);
-    boolean isProbing = !settings.unsupervisedMax().isZero();
-    // Probers withdraw when they see the owner return, which this node may see later. An
-    // announcement from well before the outage is no sign of that.
-    boolean isReturning =
-        !isSelf
-            && (outage.returnedAt != null
-                || (log != null
-                    && log.isPresenceRecent(Outage.UNBACKED_MAX, now)
-                    && log.isPresenceRecent(now.since(outage.since).plus(Outage.GRACE), now)
-                    && isNewerThan(log.presence(), owner.identity)));
-    Evidence onHost =
-        isProbing ? fallback.evidenceOnHost(actor, outage, probers, now) : Evidence.INCOMPLETE;
-    outage.kept.keySet().retainAll(affected);
-    for (String id : affected) {
-      if (!directory.isPassing(actor, id)) {
-        outage.kept.remove(id);
-        continue;
-      }
-      boolean isDeregistered = owner.deregistering.containsKey(id);
-      if (isDeregistered) {
-        outage.drop(id);
-      }
-      boolean followsHost = directory.followsHost(actor, id);
-      Evidence evidence;
-      if (!isProbing) {
-        evidence = Evidence.INCOMPLETE;
-      } else if (followsHost) {
-        // An instance with a port may still be confirmed although its host's gossip port is
-        // blocked.
-        boolean isDecisive = onHost == Evidence.CONFIRMED || !isProbeable(actor, id);
-        evidence =
-            fallback.evidenceOn(actor, id, probers, isDecisive ? onHost : Evidence.INCOMPLETE, now);
-      } else {
-        evidence = Evidence.of(actor, id, probers, ring, gossip, now);
-      }
-      boolean mayOutliveOwner =
-          isSelf
-              || (!outage.isExpired(settings.unsupervisedMax(), now)
-                  && directory.mayOutliveOwner(actor, id)
-                  && (evidence == Evidence.CONFIRMED || followsHost || isProbeable(actor, id)));
-      if (isCutOff && isDown && !(outage.isWitnessed && probers.contains(self))) {
-        outage.awaitConfirmation(id, now); // this node has just started, and has no evidence yet
-      }
-      boolean isBacked =
-          outage.kept.containsKey(id) ? isReturning && outage.isBacked(id, now) : isCutOff;
-      boolean isRefuted = evidence == Evidence.FAILING || isDeregistered;
-      if (outage.keeps(id, evidence, isBacked, mayOutliveOwner, now)) {
-        if (isDown) {
-          verdicts.put(id, Verdict.UNSUPERVISED);
-        }
-      } else if (isCutOff && !isRefuted) {
-        verdicts.put(id, isProbing ? Verdict.LAST_KNOWN : Verdict.UNSUPERVISED);
-      } else if (!isRefuted && lastKnown.stays(owner, id, evidence == Evidence.CONFIRMED, now)) {
-        verdicts.put(id, Verdict.LAST_KNOWN);
-      } else if (!isDown) {
-        verdicts.put(id, Verdict.DROPPED);
-      }
-    }
-  }
-
-  private static boolean isNewerThan(@Nullable Presence presence, @Nullable Identity member) {
-    return presence != null && member != null && presence.generation().isAfter(member.generation());
-  }
-
-  /// An instance stays out until a prober reaches it, so that a change of probers does not bring it
-  /// back for a moment.
-  private void judgeRemotelyProbed(
-      Owner owner,
-      Set<String> remote,
-      List<ActorId> probers,
-      Map<String, Verdict> verdicts,
-      Moment now) {
-    owner.unreachable.retainAll(probers.isEmpty() ? Collections.emptySet() : remote);
-    for (String id : remote) {
-      switch (Evidence.of(owner.actor, id, probers, ring, gossip, now)) {
-        case CONFIRMED -> owner.unreachable.remove(id);
-        case FAILING, UNREACHABLE -> {
-          if (unsupervisedSince(owner.actor) == null) {
-            owner.unreachable = SmallCollections.writable(owner.unreachable, HashSet::new);
-            owner.unreachable.add(id);
-          }
-        }
-        case LOST, INCOMPLETE -> {} // during an outage, that decides
-      }
-      if (owner.unreachable.contains(id)) {
-        verdicts.put(id, Verdict.UNREACHABLE);
-      }
-    }
-  }
-
-  private void publish(Owner owner, boolean isDown, Map<String, Verdict> verdicts, Moment now) {
-    owner.lastKnownUntil =
-        Objects.requireNonNullElse(lastKnown.deadline(owner), owner.lastKnownUntil);
-    boolean isUnreachable =
-        (isDown && lastKnown.isCutOff(owner, now)) || verdicts.containsValue(Verdict.LAST_KNOWN);
-    if (isUnreachable && !isDown) { // the default verdict changes with the agent's state
-      directory
-          .instancesOf(owner.actor)
-          .forEach(id -> verdicts.putIfAbsent(id, Verdict.SUPERVISED));
-    }
-    Agent agent = isUnreachable ? Agent.UNREACHABLE : isDown ? Agent.DOWN : Agent.UP;
-    if (agent != owner.status.agent() || !verdicts.equals(owner.status.exceptions())) {
-      owner.status = new OwnerStatus(agent, verdicts);
-      out.accept(new HealthEffect.StatusChanged(owner.actor, owner.status));
     }
   }
 

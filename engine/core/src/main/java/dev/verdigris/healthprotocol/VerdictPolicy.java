@@ -1,0 +1,89 @@
+package dev.verdigris.healthprotocol;
+
+import dev.verdigris.healthprotocol.HostEvidence.Host;
+import dev.verdigris.healthprotocol.HostEvidence.Row;
+import dev.verdigris.healthprotocol.HostEvidence.Support;
+import dev.verdigris.healthprotocol.OwnerStatus.Agent;
+import dev.verdigris.healthprotocol.OwnerStatus.Verdict;
+import java.util.LinkedHashMap;
+
+/// The pure function from the evidence on an owner to its status. `docs/design/health.md` shows it as
+/// tables, which a test compares with this class for every input.
+final class VerdictPolicy {
+  private VerdictPolicy() {}
+
+  static OwnerStatus judge(HostEvidence evidence) {
+    Host host = evidence.host();
+    var exceptions = new LinkedHashMap<String, Verdict>();
+    for (var row : evidence.rows().entrySet()) {
+      Verdict verdict = verdictOn(host, row.getValue());
+      if (verdict != defaultVerdict(host)) {
+        exceptions.put(row.getKey(), verdict);
+      }
+    }
+    Agent agent = agentOf(host, exceptions.containsValue(Verdict.LAST_KNOWN));
+    if (agent == Agent.UNREACHABLE && !host.isDown()) {
+      // A status with that agent drops the instances that it does not list.
+      evidence.instances().forEach(id -> exceptions.putIfAbsent(id, Verdict.SUPERVISED));
+    }
+    return new OwnerStatus(agent, exceptions);
+  }
+
+  /// Returns whether an instance is in the answers, provided that this node can connect to it.
+  static boolean isUsableIfReachable(Host host, Row row) {
+    return isUsable(judgeHealth(host, row));
+  }
+
+  private static Verdict verdictOn(Host host, Row row) {
+    Verdict health = judgeHealth(host, row);
+    return isUsable(health) ? judgeReachability(host, row, health) : health;
+  }
+
+  /// Step 1: does the instance work?
+  private static Verdict judgeHealth(Host host, Row row) {
+    if (row.failsRemoteProbes()) {
+      return Verdict.UNREACHABLE;
+    }
+    return switch (row.support()) {
+      case UNAFFECTED -> defaultVerdict(host);
+      case KEPT -> host.isDown() ? Verdict.UNSUPERVISED : Verdict.SUPERVISED;
+      case REFUTED -> Verdict.DROPPED;
+      case UNCONFIRMED, CONFIRMED_TOO_LATE -> {
+        if (host.isCutOff()) {
+          yield host.doPeersProbe() ? Verdict.LAST_KNOWN : Verdict.UNSUPERVISED;
+        }
+        boolean mayReturn = host.mayRecover() || row.support() == Support.CONFIRMED_TOO_LATE;
+        yield row.wasLastKnown() && mayReturn ? Verdict.LAST_KNOWN : Verdict.DROPPED;
+      }
+    };
+  }
+
+  /// Step 2: can this node reach it?
+  private static Verdict judgeReachability(Host host, Row row, Verdict health) {
+    if (host.failsSweep() && host.isCutOff() && host.doPeersProbe()) {
+      return Verdict.LAST_KNOWN;
+    }
+    if (row.failsLocalTests() || (host.failsSweep() && !host.isCutOff())) {
+      return row.wasLastKnown() && host.mayRecover()
+          ? Verdict.LAST_KNOWN
+          : Verdict.UNREACHABLE_FROM_HERE;
+    }
+    return health;
+  }
+
+  /// Step 3: what is the state of the owner itself?
+  private static Agent agentOf(Host host, boolean hasLastKnown) {
+    if (hasLastKnown || (host.isDown() && host.isCutOff())) {
+      return Agent.UNREACHABLE;
+    }
+    return host.isDown() ? Agent.DOWN : Agent.UP;
+  }
+
+  private static Verdict defaultVerdict(Host host) {
+    return host.isDown() ? Verdict.DROPPED : Verdict.SUPERVISED;
+  }
+
+  private static boolean isUsable(Verdict verdict) {
+    return verdict == Verdict.SUPERVISED || verdict == Verdict.UNSUPERVISED;
+  }
+}
