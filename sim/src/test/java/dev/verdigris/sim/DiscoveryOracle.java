@@ -92,6 +92,10 @@ final class DiscoveryOracle {
     @Nullable String whileFailing;
 
     @Nullable String whileWithdrawn;
+
+    /// Whether the host has heard that the owner is in maintenance. That is announced, so it says nothing
+    /// about whether a row's own withdrawal has arrived.
+    boolean knowsOwnerMaintenance;
   }
 
   /// The numbers of answers so far that had to include an instance, had to leave it out, or were free.
@@ -353,9 +357,13 @@ final class DiscoveryOracle {
       DiscoveryHost asker, DiscoveryInstance instance, Obligation obligation) {
     InstanceFacts facts = timeline.of(instance);
     PairFacts pair = timeline.of(asker, instance.host);
-    if (!facts.withdrawn.holds() || asker.agent == null) {
+    Streak maintenance = timeline.of(timeline.hostSubjects.get(instance.host.index)).withdrawn;
+    obligation.knowsOwnerMaintenance |= maintenance.lasts(SPREAD) && pair.heard.lasts(SPREAD);
+    obligation.knowsOwnerMaintenance &= maintenance.holds() && asker.agent != null;
+    Streak withdrawn = instance.kind == Kind.ROW ? facts.unlisted : facts.withdrawn;
+    if (!withdrawn.holds() || asker.agent == null) {
       obligation.whileWithdrawn = null;
-    } else if (facts.withdrawn.lasts(SPREAD) && isWithdrawalHeard(asker, instance)) {
+    } else if (withdrawn.lasts(SPREAD) && isWithdrawalHeard(asker, instance)) {
       obligation.whileWithdrawn = "it was deregistered, moved or put into maintenance";
     }
     if (!facts.failing.holds() || asker.agent == null) {
@@ -369,6 +377,9 @@ final class DiscoveryOracle {
           ? obligation.whileWithdrawn
           : obligation.whileFailing;
     }
+    if (instance.kind == Kind.ROW && obligation.knowsOwnerMaintenance) {
+      return "its owner is in maintenance";
+    }
     if (lasts(asker, pair.unheard, KEEP_UNSUPERVISED.plus(WORST_CASE))) {
       return "its owner has been silent for longer than any instance is kept";
     }
@@ -381,7 +392,7 @@ final class DiscoveryOracle {
   }
 
   private boolean isWithdrawalHeard(DiscoveryHost asker, DiscoveryInstance instance) {
-    if (instance.kind == Kind.ROW && !isInMaintenance(instance.host)) { // only the row says so
+    if (instance.kind == Kind.ROW) { // only the row says so
       return timeline.of(asker, instance.host).heard.lasts(SPREAD)
           && timeline.of(asker).storeWorking.lasts(ROWS)
           && timeline.of(instance.host).storeWorking.lasts(ROWS);
@@ -397,10 +408,6 @@ final class DiscoveryOracle {
         && (timeline.of(instance.host).fileWorking.lasts(ROWS)
             || (timeline.of(asker).storeWorking.lasts(ROWS)
                 && timeline.of(via).storeWorking.lasts(ROWS)));
-  }
-
-  private boolean isInMaintenance(DiscoveryHost host) {
-    return timeline.of(timeline.hostSubjects.get(host.index)).withdrawn.lasts(SPREAD);
   }
 
   private @Nullable String whyLeftOutWithoutOwner(DiscoveryHost asker, DiscoveryInstance instance) {

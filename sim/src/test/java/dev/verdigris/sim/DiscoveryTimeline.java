@@ -146,6 +146,9 @@ final class DiscoveryTimeline {
     /// A deregistration, a move or the beginning of maintenance has been acknowledged.
     final Streak withdrawn = new Streak();
 
+    /// The same, without the maintenance of its whole node.
+    final Streak unlisted = new Streak();
+
     private void update(DiscoveryInstance each) {
       DiscoveryHost host = each.host;
       boolean isHealthy = each.state == State.HEALTHY && host.state == DiscoveryHost.State.RUNNING;
@@ -178,8 +181,8 @@ final class DiscoveryTimeline {
           each.kind == Kind.HOST
               ? cluster.hosts.stream().allMatch(other -> cluster.reachesGossipPort(other, host))
               : !closed.holds() && !cluster.hasTcpCut(host));
-      withdrawn.update(
-          (!isListed && !each.isPending) || (host.isInMaintenance && !host.isMaintenancePending));
+      unlisted.update(!isListed && !each.isPending);
+      withdrawn.update(unlisted.holds() || (host.isInMaintenance && !host.isMaintenancePending));
     }
   }
 
