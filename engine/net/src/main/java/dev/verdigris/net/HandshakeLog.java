@@ -37,7 +37,7 @@ public final class HandshakeLog {
     String origin = "listener=" + section + " from=" + host;
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       if (cause instanceof RejectedCertificateException rejection) {
-        String event = "certificate-refused " + origin + " " + shorten(rejection.getMessage());
+        String event = "certificate-refused " + origin + " " + shorten(rejection.certificate());
         String reason = CertificateValidator.describeRejection(rejection, section, Instant.now());
         log.warn(event, event + " reason=" + shorten(reason));
         return;
