@@ -1,12 +1,20 @@
 package dev.verdigris.discovery.catalog;
 
+import java.util.Comparator;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
-/// The listeners of each topic. Thread-safe.
+/// The listeners of each topic. They are notified in the order in which they were added, so that a
+/// seed reproduces a simulation. Thread-safe.
 final class Watchers {
+  private static final Comparator<Registration> ORDER =
+      Comparator.comparingLong(each -> each.number);
+
+  private final AtomicLong lastNumber = new AtomicLong();
   private final Consumer<Throwable> onBug;
   private final Map<Topic, Set<Registration>> byTopic = new ConcurrentHashMap<>();
 
@@ -15,6 +23,7 @@ final class Watchers {
   }
 
   private final class Registration implements Catalog.Watch {
+    private final long number = lastNumber.incrementAndGet();
     private final Topic topic;
     private final Runnable listener;
 
@@ -39,7 +48,7 @@ final class Watchers {
     byTopic.compute(
         topic,
         (_, existing) -> {
-          Set<Registration> all = existing == null ? ConcurrentHashMap.newKeySet() : existing;
+          Set<Registration> all = existing == null ? new ConcurrentSkipListSet<>(ORDER) : existing;
           all.add(registration);
           return all;
         });

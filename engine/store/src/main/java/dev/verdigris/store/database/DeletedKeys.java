@@ -30,8 +30,7 @@ public final class DeletedKeys {
   private static final String NAME = ProtectedNames.DELETED_KEYS;
 
   /// An entry counts 256 bytes besides its key and value, which also limits their number. `LIMIT`
-  /// keeps SQLite
-  /// from flattening the subquery, and sorting the values with it.
+  /// keeps SQLite from flattening the subquery, and sorting the values with it.
   private static final String EXPIRED =
       """
       SELECT id FROM (
