@@ -66,7 +66,7 @@ final class InputCodes {
   private static long of(SyncMessage message) {
     return switch (message) {
       case SyncMessage.Start(_, _, _, var digest, _, _, _) -> kind(40, digest & 0xffff);
-      case SyncMessage.Epochs(var epochs) -> kind(49, epochs.size());
+      case SyncMessage.Epochs(var epochs, _) -> kind(49, epochs.size());
       case SyncMessage.State(_, var state, _) -> kind(41, state.actors().size());
       case SyncMessage.Equal _ -> kind(42, 0);
       case SyncMessage.Rejected(var reason) -> kind(43, reason.name().length());

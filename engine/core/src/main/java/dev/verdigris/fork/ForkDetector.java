@@ -1,6 +1,8 @@
 package dev.verdigris.fork;
 
 import dev.verdigris.model.ActorId;
+import dev.verdigris.model.Changeset;
+import dev.verdigris.model.Dependencies;
 import dev.verdigris.model.Epoch;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.protocol.Effect;
@@ -19,6 +21,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
@@ -60,6 +63,9 @@ public final class ForkDetector {
   /// When to store the unsaved epochs even without changesets, because they reveal a fork.
   private @Nullable Moment saveAt;
 
+  /// See [#ambiguousVersions].
+  private Dependencies ambiguous;
+
   private boolean isSelfForked;
   private boolean isReportedAsRecovering;
 
@@ -85,11 +91,12 @@ public final class ForkDetector {
     reissues = new ReissueScheduler(versions, peerCount, clock, random);
     extendCurrentEpoch();
     state.records().forEach(record -> record.epochs().forEach(history::add));
+    ambiguous = Dependencies.of(ContestedVersions.of(versions.records()));
   }
 
   /// Resumes the recovery of stored forks.
   public void start(Moment now) {
-    ContestedVersions.of(versions.records()).forEach(reissues::contest);
+    ambiguous.versions().forEach(reissues::contest);
     reissues.start(now);
     checkSelf(now);
   }
@@ -145,7 +152,9 @@ public final class ForkDetector {
         checkSelf(now);
       } else {
         boolean wasContested = reissues.isContested(actor);
-        if (reissues.contest(actor, history.contested(actor))) {
+        RangeSet contested = history.contested(actor);
+        setAmbiguous(actor, contested);
+        if (reissues.contest(actor, contested)) {
           saveAt = now;
           reissues.schedule(actor, now);
           if (!wasContested) {
@@ -154,6 +163,46 @@ public final class ForkDetector {
         }
       }
     }
+  }
+
+  private void setAmbiguous(ActorId actor, RangeSet numbers) {
+    if (!ambiguous.get(actor).equals(numbers)) {
+      var updated = new TreeMap<>(ambiguous.versions());
+      updated.put(actor, numbers);
+      ambiguous = Dependencies.of(updated);
+    }
+  }
+
+  /// Returns the contested versions of all actors. They include every version of the local actor
+  /// once that has forked, because each further commit may reuse a number.
+  public Dependencies ambiguousVersions() {
+    return ambiguous;
+  }
+
+  /// Returns the contested versions of which this node has no changes, or null if they are too many to list.
+  private @Nullable Dependencies emptiedVersions() {
+    Dependencies emptied =
+        ambiguous.map(
+            (actor, numbers) ->
+                actor.equals(self) ? RangeSet.EMPTY : numbers.minus(reissues.withChanges(actor)));
+    return emptied.isTooLarge() ? null : emptied;
+  }
+
+  /// Records a changeset from sync, before it is queued.
+  public void onSynced(Changeset changeset) {
+    if (changeset instanceof Changeset.Cleared(var actor, var range)) {
+      reissues.onEmptyVersions(actor, RangeSet.of(range));
+    } else if (changeset instanceof Changeset.Full full
+        && full.changes().isEmpty()
+        && full.coversWholeTransaction()) {
+      long version = full.version().value();
+      reissues.onEmptyVersions(full.actor(), RangeSet.of(version, version));
+    }
+  }
+
+  /// Records that a peer requests changes. They are provisional there until this node has reissued.
+  public void onChangesRequested() {
+    reissues.expedite();
   }
 
   /// Handles a local version that a peer has and this node is missing. If no epoch has revealed it
@@ -198,22 +247,27 @@ public final class ForkDetector {
     if (!isSelfForked) {
       isSelfForked = true;
       pendingEnd = reason;
+      setAmbiguous(self, RangeSet.of(1, Epoch.VALUE_MAX));
     }
   }
 
-  /// Sends the epochs that the client of a sync session may be missing.
+  /// Sends the epochs that the client of a sync session may be missing. After a fork, it sends a
+  /// message even without epochs, for the [emptied versions][SyncMessage.Epochs#emptied].
   ///
-  /// @param peer null if the client has sent no digest
+  /// @param peer null if the client has sent no digest, or receives the epochs by groups
   public void sendEpochs(SyncId session, @Nullable EpochDigest peer, Consumer<? super Effect> out) {
     List<Epoch> missing = peer == null ? List.of() : history.missingFrom(peer);
+    if (missing.isEmpty() && !ambiguous.isEmpty()) {
+      out.accept(new Effect.SendSync(session, new SyncMessage.Epochs(missing)));
+    }
     for (int from = 0; from < missing.size(); from += EPOCHS_PER_MESSAGE_MAX) {
       int to = Math.min(missing.size(), from + EPOCHS_PER_MESSAGE_MAX);
       out.accept(new Effect.SendSync(session, new SyncMessage.Epochs(missing.subList(from, to))));
     }
   }
 
-  /// Adds epochs to a push or a batch, and their digest to the start of a sync session that has
-  /// none. Returns any other effect unchanged.
+  /// Adds epochs to a push or a batch, their digest to the start of a sync session that has
+  /// none, and the emptied versions to a sync server's epochs. Returns any other effect unchanged.
   public Effect withEpochs(Effect effect) {
     if (effect instanceof Effect.Send(var to, Message.Push push)) {
       List<Epoch> epochs = epochsOf(push.rumors());
@@ -228,6 +282,9 @@ public final class ForkDetector {
     if (effect instanceof Effect.OpenSync(var session, var to, var start)
         && start.epochDigest() == null) {
       return new Effect.OpenSync(session, to, start.withEpochDigest(history.digest()));
+    }
+    if (effect instanceof Effect.SendSync(var session, SyncMessage.Epochs(var epochs, _))) {
+      return new Effect.SendSync(session, new SyncMessage.Epochs(epochs, emptiedVersions()));
     }
     return effect;
   }

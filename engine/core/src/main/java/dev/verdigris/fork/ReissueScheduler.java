@@ -31,6 +31,9 @@ final class ReissueScheduler {
   static final Duration SPREAD_PER_PEER = Duration.ofSeconds(3);
   static final Duration SPREAD_MAX = Duration.ofMinutes(5);
 
+  /// The spread on a node that has served changes, because the tokens on its client wait for the reissue.
+  static final Duration URGENT_SPREAD_MAX = Duration.ofSeconds(30);
+
   private final VersionVectorView versions;
   private final IntSupplier peerCount;
   private final HybridClock clock;
@@ -40,7 +43,14 @@ final class ReissueScheduler {
   /// The versions handled by this process. After a restart they are read again, and are empty.
   private final TreeMap<ActorId, RangeSet> reissued = new TreeMap<>();
 
+  /// The contested versions that have arrived without changes, as they all do after a recovery.
+  private final TreeMap<ActorId, RangeSet> arrivedEmpty = new TreeMap<>();
+
   private @Nullable Moment dueAt;
+
+  /// What [#expedite] brings `dueAt` forward to.
+  private @Nullable Moment urgentAt;
+
   private @Nullable Job running;
   private boolean isRecovering;
 
@@ -90,8 +100,31 @@ final class ReissueScheduler {
     if (dueAt == null) {
       long spread =
           Math.min(SPREAD_PER_PEER.toNanos() * peerCount.getAsInt(), SPREAD_MAX.toNanos());
-      dueAt = now.plus(DELAY_MIN.plusNanos(random.nextLong(spread + 1)));
+      long delay = random.nextLong(spread + 1);
+      dueAt = now.plus(DELAY_MIN.plusNanos(delay));
+      urgentAt = now.plus(DELAY_MIN.plusNanos(delay % URGENT_SPREAD_MAX.toNanos()));
     }
+  }
+
+  /// Shortens the delay of the scheduled reissue, if there is one.
+  void expedite() {
+    if (dueAt != null && urgentAt != null) {
+      dueAt = urgentAt;
+    }
+  }
+
+  /// Records versions that are about to be stored without changes.
+  void onEmptyVersions(ActorId actor, RangeSet numbers) {
+    RangeSet known = contested.get(actor);
+    if (known != null) {
+      RangeSet added = known.intersect(numbers).minus(versions.get(actor).completeVersions());
+      arrivedEmpty.merge(actor, added, RangeSet::plus);
+    }
+  }
+
+  /// Returns the contested versions of which this node may still have changes.
+  RangeSet withChanges(ActorId actor) {
+    return pending(actor).minus(arrivedEmpty.getOrDefault(actor, RangeSet.EMPTY));
   }
 
   /// Starts the next reissue if it is due and none is running.

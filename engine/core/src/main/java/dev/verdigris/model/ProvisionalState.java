@@ -1,5 +1,8 @@
 package dev.verdigris.model;
 
+import java.util.Collections;
+import java.util.TreeSet;
+
 /// The provisional versions of a node, each set with the missing versions on which it depends. See
 /// `docs/design/sync.md#provisional-versions`.
 ///
@@ -15,6 +18,17 @@ public record ProvisionalState(Dependencies awaited, Dependencies stranded) {
 
   public ProvisionalState plus(ProvisionalState other) {
     return new ProvisionalState(awaited.plus(other.awaited), stranded.plus(other.stranded));
+  }
+
+  /// Returns this state with the writers of those `contested` versions that it lists as further awaited
+  /// holders. Storing a version with such a number does not show that the dependency has arrived.
+  public ProvisionalState awaitingWritersOf(Dependencies contested) {
+    Dependencies listed =
+        contested.map(
+            (actor, numbers) -> numbers.intersect(awaited.get(actor).plus(stranded.get(actor))));
+    var writers =
+        new Dependencies(Collections.emptySortedMap(), new TreeSet<>(listed.versions().keySet()));
+    return new ProvisionalState(awaited.plus(writers), stranded);
   }
 
   /// Returns those of an actor's `versions` that are not provisional.

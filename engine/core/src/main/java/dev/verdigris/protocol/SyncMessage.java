@@ -80,7 +80,14 @@ public sealed interface SyncMessage {
   }
 
   /// Epochs that the client may be missing. Any number of these precede the server's state.
-  record Epochs(List<Epoch> epochs) implements SyncMessage {
+  ///
+  /// @param emptied the contested versions of which the server has no changes, usually because it has
+  ///     reissued them; null from release 0.6.0 or earlier
+  record Epochs(List<Epoch> epochs, @Nullable Dependencies emptied) implements SyncMessage {
+    public Epochs(List<Epoch> epochs) {
+      this(epochs, null);
+    }
+
     public Epochs {
       epochs = List.copyOf(epochs);
     }

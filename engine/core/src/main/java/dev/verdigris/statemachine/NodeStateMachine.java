@@ -133,6 +133,7 @@ public final class NodeStateMachine {
     intake = new Intake(config.intake(), self.actor(), this.versionVector);
     forks =
         new ForkDetector(self.actor(), epochs, this.versionVector, swim::peerCount, clock, random);
+    provisional.setContested(forks.ambiguousVersions());
     lag = new LagTracker(self.actor(), this.versionVector, clock);
     peerLag = new PeerLag(localState);
     shared = new SharedState(self, gcState, config.retention(), forks::contested, clock);
@@ -259,9 +260,7 @@ public final class NodeStateMachine {
           clocks.observePeer(first.from(), first.clock(), out);
           sendNotices(id, first, now, out);
           outdatedMembers.onSyncAccepted(first);
-          if (!syncServer.comparesGroups(first)) {
-            forks.sendEpochs(id, first.epochDigest(), out);
-          }
+          forks.sendEpochs(id, syncServer.comparesGroups(first) ? null : first.epochDigest(), out);
         }
         syncServer.onAccepted(id, first, snapshotBytes, now, out);
       }
@@ -324,7 +323,7 @@ public final class NodeStateMachine {
       otherClusterPushes++;
       return;
     }
-    forks.onEpochs(push.epochs(), now, out);
+    onEpochs(push.epochs(), now, out);
     if (push.isBatch()) {
       broadcast.onBatchReceived(now);
     }
@@ -350,10 +349,15 @@ public final class NodeStateMachine {
     }
   }
 
+  private void onEpochs(List<Epoch> epochs, Moment now, Consumer<? super Effect> out) {
+    forks.onEpochs(epochs, now, out);
+    provisional.setContested(forks.ambiguousVersions());
+  }
+
   private void onProgress(Message.Progress progress, Moment now, Consumer<? super Effect> out) {
     if (progress.sender().cluster().equals(swim.self().cluster())) {
       if (progress.body() instanceof ProgressBody.RecoveryRequest request) {
-        forks.onEpochs(request.epochs(), now, out);
+        onEpochs(request.epochs(), now, out);
       } else if (progress.body() instanceof ProgressBody.Ack(var positions)) {
         positions.forEach(this::onAcknowledged);
       }
@@ -476,22 +480,35 @@ public final class NodeStateMachine {
   private void onSyncMessage(
       SyncId id, SyncMessage message, Moment now, Consumer<? super Effect> out) {
     switch (id.role()) {
-      case SERVER -> syncServer.onMessage(id, message, now, out);
+      case SERVER -> {
+        if (message instanceof SyncMessage.Request) {
+          forks.onChangesRequested();
+        }
+        syncServer.onMessage(id, message, now, out);
+      }
       case CLIENT -> {
         observe(id, message, now, out);
         if (message instanceof SyncMessage.Changes(var changeset)) {
-          if (changeset instanceof Changeset.Full full) {
-            broadcast.onSeen(full);
-          }
-          if (syncClient.acceptChangeset(id, changeset, now, reportingLostHistory(now, out))
-              && !intake.offerSynced(id, changeset)) {
-            syncClient.grantCredit(id, Effect.GrantSyncCredit.costOf(changeset), now, out);
-          }
-        } else if (message instanceof SyncMessage.Epochs(var epochs)) {
-          forks.onEpochs(epochs, now, out);
+          onSyncedChangeset(id, changeset, now, out);
+        } else if (message instanceof SyncMessage.Epochs(var epochs, var emptied)) {
+          onEpochs(epochs, now, out);
+          syncClient.onEmptiedVersions(id, emptied);
         } else {
           syncClient.onMessage(id, message, now, out);
         }
+      }
+    }
+  }
+
+  private void onSyncedChangeset(
+      SyncId id, Changeset changeset, Moment now, Consumer<? super Effect> out) {
+    if (changeset instanceof Changeset.Full full) {
+      broadcast.onSeen(full);
+    }
+    if (syncClient.acceptChangeset(id, changeset, now, reportingLostHistory(now, out))) {
+      forks.onSynced(changeset);
+      if (!intake.offerSynced(id, changeset)) {
+        syncClient.grantCredit(id, Effect.GrantSyncCredit.costOf(changeset), now, out);
       }
     }
   }

@@ -4,6 +4,7 @@ import dev.verdigris.model.ActorGroup;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorRecords;
 import dev.verdigris.model.ActorVersions;
+import dev.verdigris.model.Dependencies;
 import dev.verdigris.model.ProvisionalState;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.Timestamp;
@@ -29,6 +30,9 @@ final class ClientSession {
   ActorRecords recordsAtStart = ActorRecords.EMPTY;
 
   ProvisionalState peerProvisional = ProvisionalState.NONE;
+
+  /// See [SyncMessage.Epochs#emptied]. Also null if the peer knows the same epochs, and no fork.
+  @Nullable Dependencies peerEmptied;
 
   /// Ranges that the peer has and this node is missing, and that have not been requested yet.
   final ArrayDeque<Need> unrequested = new ArrayDeque<>();
@@ -129,6 +133,25 @@ final class ClientSession {
             ? check.isFollowUp()
             : !unchecked().isEmpty() || check.narrowsSession() && !isRejected;
     return isNeeded ? check.followUp(unchecked(), isRejected) : null;
+  }
+
+  /// Returns those of the `contested` versions that may have overwritten cells on the peer.
+  Dependencies unrecovered(Dependencies contested) {
+    return peerEmptied == null ? Dependencies.NONE : contested.minus(peerEmptied);
+  }
+
+  /// Returns whether the versions that the peer has sent, or has found equal, identify all its changes
+  /// that this node may be missing. A contested version does not, because this node can have another
+  /// transaction with that number.
+  boolean identifiesAllChanges(Dependencies contested) {
+    return hasAllDifferences()
+        && unrecovered(contested)
+            .map((actor, numbers) -> numbers.intersect(offered(actor)))
+            .isEmpty();
+  }
+
+  private RangeSet offered(ActorId actor) {
+    return state == null ? versionsAtStart(actor) : peerVersions(state.state(), actor);
   }
 
   /// Returns whether the peer's state includes everything that this node may be missing.

@@ -7,6 +7,7 @@ import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.ClusterId;
 import dev.verdigris.model.DbVersion;
+import dev.verdigris.model.Dependencies;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.protocol.Effect;
@@ -325,6 +326,13 @@ public final class SyncClient {
       busy.add(peer.actor());
       free--;
     }
+    for (Peer peer : peers) {
+      if (free > 1 && provisional.awaitsReissueBy(peer.actor()) && busy.add(peer.actor())) {
+        open(peer, now, out);
+        free--;
+        backoff.reset();
+      }
+    }
     if (catchUp.isWaitingForStates()) {
       backoff.reset();
     }
@@ -385,6 +393,14 @@ public final class SyncClient {
     return Objects.requireNonNull(sessions.get(id)).comparedGroups();
   }
 
+  /// See [SyncMessage.Epochs#emptied].
+  public void onEmptiedVersions(SyncId id, @Nullable Dependencies emptied) {
+    ClientSession session = sessions.get(id);
+    if (session != null) {
+      session.peerEmptied = emptied;
+    }
+  }
+
   /// Handles any message except changes, which go to [#acceptChangeset].
   public void onMessage(SyncId id, SyncMessage message, Moment now, Consumer<? super Effect> out) {
     ClientSession session = sessions.get(id);
@@ -409,7 +425,9 @@ public final class SyncClient {
         recordCaughtUp(session, peerTime, out);
         confirmed.onPeerState(session::versionsAtStart);
         catchUp.onEqualState(session.peer, session.peerCatchingUp);
-        provisional.onWholePeerState(session.peer, Collections.emptySortedMap(), now);
+        if (session.identifiesAllChanges(provisional.contested())) {
+          provisional.onWholePeerState(session.peer, Collections.emptySortedMap(), now);
+        }
         repairStranded(session, session::versionsAtStart, out);
         close(id, SyncEnd.DONE, out);
       }
@@ -422,7 +440,8 @@ public final class SyncClient {
       case SyncMessage.Provisional(var state) when !session.hasState ->
           session.peerProvisional = state;
       case SyncMessage.Provisional(var state) when session.requestsOutstanding > 0 ->
-          provisional.adopt(session.peer, state);
+          provisional.adopt(
+              session.peer, state.awaitingWritersOf(session.unrecovered(provisional.contested())));
       case SyncMessage.DependsOn(var dependencies) when session.requestsOutstanding > 0 ->
           provisional.onDependencies(session.peer, dependencies);
       case SyncMessage.RequestDone _ when session.requestsOutstanding > 0 -> {
@@ -500,7 +519,10 @@ public final class SyncClient {
     lag.onFetched(changeset);
     SyncMessage.State state = session.state;
     if (session.changesets++ == 0 && state != null) {
-      provisional.onSyncBegun(session.peer, state.state().actors(), session.hasAllDifferences());
+      provisional.onSyncBegun(
+          session.peer,
+          state.state().actors(),
+          session.identifiesAllChanges(provisional.contested()));
     }
     provisional.onSynced(session.peer, changeset);
     session.hasRepairedLoss |=
@@ -575,10 +597,10 @@ public final class SyncClient {
       catchUp.onDifferences(
           session.peer, remote, session.hasAllDifferences(), session.peerCatchingUp);
     }
-    if (session.hasAllDifferences()) {
+    session.state = state;
+    if (session.identifiesAllChanges(provisional.contested())) {
       provisional.onWholePeerState(session.peer, remote.actors(), now);
     }
-    session.state = state;
     if (session.check.mayFindServerStale(session.unchecked())) {
       return;
     }

@@ -12,6 +12,7 @@ import java.util.Collections;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +47,9 @@ public final class ProvisionalVersions {
 
   private Moment stalledSince = Moment.START;
 
+  /// The numbers that a fork has reused. A dependency on one of them needs a holder instead.
+  private Dependencies contested = Dependencies.NONE;
+
   /// What the database has; null if that is not known, because a batch has failed.
   private @Nullable ProvisionalState saved = ProvisionalState.NONE;
 
@@ -67,6 +71,29 @@ public final class ProvisionalVersions {
     strandedAtBatch = stranded.versions();
     awaitStatesOf(awaited.holders());
     onVersionsChanged();
+  }
+
+  /// Updates the contested versions. Call it before [#load], and after merging epochs.
+  public void setContested(Dependencies current) {
+    if (!current.equals(contested)) {
+      awaited =
+          new ProvisionalState(awaited, stranded.versions())
+              .awaitingWritersOf(current.minus(contested))
+              .awaited();
+      var writers = new TreeSet<>(awaited.holders());
+      writers.retainAll(current.versions().keySet());
+      awaitStatesOf(writers);
+      contested = current;
+    }
+  }
+
+  public Dependencies contested() {
+    return contested;
+  }
+
+  /// Returns whether this node may be waiting for the state that a peer has after it has recovered from a fork.
+  public boolean awaitsReissueBy(ActorId peer) {
+    return !contested.isEmpty() && unlisted.containsKey(peer);
   }
 
   /// Returns whether any version from `first` to `last` is provisional. A local one never is.
@@ -101,14 +128,14 @@ public final class ProvisionalVersions {
 
   /// Records that a peer with this state has begun to send changesets.
   ///
-  /// @param isWhole whether the state includes everything that this node may be missing
+  /// @param isWhole whether the state identifies everything that this node may be missing
   public void onSyncBegun(ActorId peer, SortedMap<ActorId, ActorVersions> state, boolean isWhole) {
     add(isWhole ? missingFrom(state) : Dependencies.onAllOf(peer), peer);
   }
 
   /// Records further dependencies of the changesets that a peer is about to send.
   public void onDependencies(ActorId peer, Dependencies announced) {
-    add(missing(announced), peer);
+    add(contested.overlaps(announced) ? announced.unlisted(peer) : missing(announced), peer);
   }
 
   /// Records that a peer is about to send versions that are provisional there.
@@ -141,7 +168,7 @@ public final class ProvisionalVersions {
     if (needed.overlaps(stranded.versions())) {
       stranded.add(Dependencies.of(Collections.singletonMap(chunk.actor(), versionsOf(chunk))));
     }
-    if (!missing(needed).isEmpty() || needed.overlaps(awaited)) {
+    if (!missing(needed).isEmpty() || needed.overlaps(awaited) || contested.overlaps(needed)) {
       onDependencies(chunk.actor(), needed);
       add(chunk, chunk.actor());
     }

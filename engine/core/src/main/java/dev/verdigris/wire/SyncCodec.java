@@ -4,6 +4,8 @@ import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.ClusterId;
 import dev.verdigris.model.DbVersion;
+import dev.verdigris.model.Dependencies;
+import dev.verdigris.model.Epoch;
 import dev.verdigris.model.MalformedMessageException;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.protocol.EpochDigest;
@@ -12,6 +14,7 @@ import dev.verdigris.protocol.SyncMessage;
 import dev.verdigris.protocol.SyncMessage.Reason;
 import dev.verdigris.protocol.SyncState;
 import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Encodes and decodes [SyncMessage]s as the frames of a bidirectional stream.
@@ -55,9 +58,12 @@ public final class SyncCodec {
           }
         }
       }
-      case SyncMessage.Epochs(var epochs) -> {
+      case SyncMessage.Epochs(var epochs, var emptied) -> {
         out.u8(WireFormat.SYNC_EPOCHS);
         EpochCodec.writeWithActors(out, epochs);
+        if (emptied != null) {
+          DependenciesCodec.write(out, emptied);
+        }
       }
       case SyncMessage.State(var clock, var state, var snapshotBytes) -> {
         out.u8(WireFormat.SYNC_STATE);
@@ -127,8 +133,11 @@ public final class SyncCodec {
     int kind = in.u8("kind");
     return switch (kind) {
       case WireFormat.SYNC_START -> known(readStart(in), in);
-      case WireFormat.SYNC_EPOCHS ->
-          known(new SyncMessage.Epochs(EpochCodec.readWithActors(in)), in);
+      case WireFormat.SYNC_EPOCHS -> {
+        List<Epoch> epochs = EpochCodec.readWithActors(in);
+        Dependencies emptied = in.remaining() > 0 ? DependenciesCodec.read(in) : null;
+        yield known(new SyncMessage.Epochs(epochs, emptied), in);
+      }
       case WireFormat.SYNC_STATE -> {
         Timestamp clock = readClock(in);
         SyncState state = SyncStateCodec.read(in);

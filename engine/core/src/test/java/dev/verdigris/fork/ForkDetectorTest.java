@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorRecords;
 import dev.verdigris.model.ActorVersions;
+import dev.verdigris.model.Changeset;
 import dev.verdigris.model.ClusterId;
 import dev.verdigris.model.DbVersion;
+import dev.verdigris.model.Dependencies;
 import dev.verdigris.model.Epoch;
 import dev.verdigris.model.NodeAddress;
 import dev.verdigris.model.RangeSet;
@@ -19,12 +21,14 @@ import dev.verdigris.protocol.Message;
 import dev.verdigris.protocol.Need;
 import dev.verdigris.protocol.RelayInstruction;
 import dev.verdigris.protocol.SyncId;
+import dev.verdigris.protocol.SyncMessage;
 import dev.verdigris.time.HybridClock;
 import dev.verdigris.time.Moment;
 import dev.verdigris.versionvector.VersionVectorView;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -37,6 +41,7 @@ class ForkDetectorTest {
 
   private final VersionVectorView versions = new VersionVectorView(new TreeMap<>());
   private final List<Effect> effects = new ArrayList<>();
+  private int peerCount = 3;
   private Moment now = Moment.START;
   private ForkDetector detector = start(new Epoch(SELF, 10, 1, 5));
 
@@ -48,7 +53,7 @@ class ForkDetectorTest {
             SELF,
             new EpochState(recordsOf(stored), new EpochState.Current(CURRENT_ID, 6)),
             versions,
-            () -> 3,
+            () -> peerCount,
             new HybridClock(() -> 0),
             new Random(1));
     started.start(now);
@@ -161,6 +166,41 @@ class ForkDetectorTest {
     advance(Duration.ZERO);
     assertThat(awaitReissue().contested())
         .containsExactly(new Need.Whole(OTHER, VersionRange.of(4, 4)));
+  }
+
+  @Test
+  void contestedVersionIsReportedAsEmptiedIfItArrivedEmptyOrIsReissued() {
+    versions.update(OTHER, upTo(1, RangeSet.EMPTY));
+    receive(new Epoch(OTHER, 1, 1, 2), new Epoch(OTHER, 2, 1, 2));
+    detector.onSynced(new Changeset.Cleared(OTHER, VersionRange.of(1, 2)));
+    versions.update(OTHER, upTo(2, RangeSet.EMPTY));
+    assertReportsEmptied(RangeSet.of(2, 2));
+
+    awaitReissue();
+    detector.onReissued(true, now);
+    assertReportsEmptied(RangeSet.of(1, 2));
+  }
+
+  private void assertReportsEmptied(RangeSet emptied) {
+    var session = new SyncId(SyncId.Role.SERVER, 0);
+    var sent = new ArrayList<Effect>();
+    detector.sendEpochs(
+        session, detector.digest(), effect -> sent.add(detector.withEpochs(effect)));
+    var expected = new SyncMessage.Epochs(List.of(), Dependencies.of(Map.of(OTHER, emptied)));
+    assertThat(sent).containsExactly(new Effect.SendSync(session, expected));
+  }
+
+  @Test
+  void requestForChangesBringsTheReissueForwardInALargeCluster() {
+    peerCount = 1_000;
+    versions.update(OTHER, upTo(1, RangeSet.EMPTY));
+    receive(new Epoch(OTHER, 1, 1, 1), new Epoch(OTHER, 2, 1, 1));
+    advance(Duration.ofSeconds(35));
+    assertThat(effects).noneMatch(Effect.Reissue.class::isInstance);
+
+    detector.onChangesRequested();
+    advance(Duration.ZERO);
+    assertThat(effects).anyMatch(Effect.Reissue.class::isInstance);
   }
 
   @Test

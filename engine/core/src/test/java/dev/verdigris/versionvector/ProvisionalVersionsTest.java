@@ -60,6 +60,27 @@ class ProvisionalVersionsTest {
   }
 
   @Test
+  void dependencyThatBecomesContestedIsNotSatisfiedByItsNumber() {
+    syncWithoutTheLastVersionOfB();
+    provisional.setContested(versionOf(B, 2));
+    store(B, 2);
+
+    assertThat(provisional.intersects(A, 1, 3)).isTrue();
+  }
+
+  @Test
+  void broadcastThatDependsOnAContestedVersionAwaitsTheStateOfItsWriter() {
+    store(B, 2);
+    provisional.setContested(versionOf(B, 2));
+    provisional.onPushed(chunkOfA(1, versionOf(B, 2)));
+    store(A, 1);
+    assertThat(provisional.intersects(A, 1, 1)).isTrue();
+
+    hearFrom(A, state(1, 2), Duration.ZERO);
+    assertThat(provisional.intersects(A, 1, 1)).isFalse();
+  }
+
+  @Test
   void provisionalVersionPassesItsDependenciesToAPeer() {
     syncWithoutTheLastVersionOfB();
 

@@ -82,7 +82,7 @@ public final class Traffic {
           case SyncMessage.Changes(var changeset) -> changeset.estimatedBytes();
           case SyncMessage.State(_, var state, _) ->
               (long) VECTOR_ENTRY_BYTES * state.actors().size();
-          case SyncMessage.Epochs(var epochs) -> (long) VECTOR_ENTRY_BYTES * epochs.size();
+          case SyncMessage.Epochs(var epochs, _) -> (long) VECTOR_ENTRY_BYTES * epochs.size();
           case SyncMessage.Request(var needs) -> (long) NEED_BYTES * needs.size();
           case SyncMessage.GroupDigests _, SyncMessage.SplitGroups _, SyncMessage.ListGroups _ ->
               SyncCodec.encode(message).length;
