@@ -1,6 +1,7 @@
 package dev.verdigris.cli;
 
 import dev.verdigris.agent.AgentException;
+import dev.verdigris.cli.consul.MigrationException;
 import dev.verdigris.cli.devcluster.TopologyException;
 import dev.verdigris.cli.input.InputException;
 import dev.verdigris.cli.nodes.NodeFailedException;
@@ -84,6 +85,7 @@ final class ErrorReporter {
           AgentException _,
           TlsException _,
           PkiException _,
+          MigrationException _,
           InputException _,
           TopologyException _,
           NodeFailedException _,

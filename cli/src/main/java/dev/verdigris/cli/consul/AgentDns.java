@@ -3,7 +3,6 @@ package dev.verdigris.cli.consul;
 import static dev.verdigris.admin.JsonFields.text;
 import static dev.verdigris.admin.JsonFields.texts;
 
-import dev.verdigris.cli.support.CommandFailedException;
 import dev.verdigris.discovery.definition.GoDuration;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -79,7 +78,7 @@ record AgentDns(
               InetAddress.getByName(parts.group(1)), Integer.parseInt(parts.group(2)))
           : new InetSocketAddress(InetAddress.getByName(text), DNS_PORT);
     } catch (UnknownHostException | IllegalArgumentException _) {
-      throw new CommandFailedException(
+      throw new MigrationException(
           "cannot resolve "
               + text
               + "; replace it with an IP address in the Consul agent's configuration");

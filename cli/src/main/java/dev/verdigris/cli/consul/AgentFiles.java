@@ -2,7 +2,6 @@ package dev.verdigris.cli.consul;
 
 import static dev.verdigris.admin.JsonFields.at;
 
-import dev.verdigris.cli.support.CommandFailedException;
 import dev.verdigris.discovery.definition.CheckDefinition;
 import dev.verdigris.discovery.definition.Definitions;
 import dev.verdigris.discovery.definition.FileSyntax;
@@ -57,7 +56,7 @@ record AgentFiles(
     if (Files.isRegularFile(path)) {
       return List.of(path);
     } else if (!Files.isDirectory(path)) {
-      throw new CommandFailedException(
+      throw new MigrationException(
           path + " does not exist; specify the Consul agent's configuration with --consul-config");
     }
     try (Stream<Path> entries = Files.list(path)) {
@@ -73,7 +72,7 @@ record AgentFiles(
     try {
       document = FileSyntax.parse(file.toString(), DefinitionFiles.text(file));
     } catch (InvalidDefinitionException unreadable) {
-      throw new CommandFailedException(
+      throw new MigrationException(
           "cannot read Consul's configuration in " + file + ": " + unreadable.getMessage());
     }
 

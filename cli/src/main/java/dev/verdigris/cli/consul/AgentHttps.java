@@ -5,8 +5,8 @@ import static dev.verdigris.admin.JsonFields.flag;
 import static dev.verdigris.admin.JsonFields.text;
 import static dev.verdigris.admin.JsonFields.texts;
 
-import dev.verdigris.cli.output.Toml;
 import dev.verdigris.component.SslContexts;
+import dev.verdigris.config.TomlText;
 import dev.verdigris.net.tls.Credentials;
 import dev.verdigris.net.tls.KeyFiles;
 import dev.verdigris.net.tls.TlsException;
@@ -108,10 +108,10 @@ record AgentHttps(KeyFiles files, @Nullable Path clientCa) {
         + "\naddr = "
         + ConfigFragment.list(addresses)
         + "\ncert_file = "
-        + Toml.quote(files.certificate())
+        + TomlText.quote(files.certificate())
         + "\nkey_file = "
-        + Toml.quote(files.key())
-        + (clientCa == null ? "" : "\nca_file = " + Toml.quote(clientCa))
+        + TomlText.quote(files.key())
+        + (clientCa == null ? "" : "\nca_file = " + TomlText.quote(clientCa))
         + "\n";
   }
 }

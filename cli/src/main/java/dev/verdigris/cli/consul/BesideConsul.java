@@ -2,9 +2,8 @@ package dev.verdigris.cli.consul;
 
 import static dev.verdigris.admin.JsonFields.number;
 
-import dev.verdigris.cli.output.Toml;
-import dev.verdigris.cli.support.CommandFailedException;
 import dev.verdigris.config.ConsulConfig;
+import dev.verdigris.config.TomlText;
 import dev.verdigris.consul.component.ConsulSetup;
 import dev.verdigris.discovery.definition.Names;
 import dev.verdigris.net.tls.KeyFiles;
@@ -50,7 +49,7 @@ public final class BesideConsul {
     ConsulConfig client = ConsulEnvironment.read(environment, null);
     ConsulAgent agent = ConsulAgent.read(ConsulSetup.client(client));
     if (!Names.isNodeName(agent.name())) {
-      throw new CommandFailedException(
+      throw new MigrationException(
           "the Consul agent's name "
               + agent.name()
               + " is not a host name; rename the agent first");
@@ -89,7 +88,7 @@ public final class BesideConsul {
               "",
               "# Keeps consul.service." + carried.domain() + " in the answers.",
               "[[discovery.services]]",
-              "name = " + Toml.quote(AgentState.SERVERS),
+              "name = " + TomlText.quote(AgentState.SERVERS),
               "port = " + number(agent.settings(), "ServerPort")));
     }
     fragment.write(String.join("\n", lines) + "\n");
@@ -99,9 +98,9 @@ public final class BesideConsul {
   private void addMirror(List<String> lines, CopiedSecrets secrets)
       throws IOException, TlsException {
     lines.add("[consul]");
-    lines.add("node = " + Toml.quote(name()));
-    lines.add("migration = " + Toml.quote(agent.isServer() ? "publish" : "mirror"));
-    lines.add("client.address = " + Toml.quote(client.address()));
+    lines.add("node = " + TomlText.quote(name()));
+    lines.add("migration = " + TomlText.quote(agent.isServer() ? "publish" : "mirror"));
+    lines.add("client.address = " + TomlText.quote(client.address()));
     String token = client.token();
     if (token != null) {
       add(lines, "client.token-file", secrets.store(CopiedSecrets.CLIENT + "token", token));
@@ -137,10 +136,10 @@ public final class BesideConsul {
   private void addDiscovery(List<String> lines, CopiedSecrets secrets)
       throws IOException, TlsException {
     lines.addAll(List.of("", "[discovery]"));
-    lines.add("datacenter = " + Toml.quote(datacenter()));
+    lines.add("datacenter = " + TomlText.quote(datacenter()));
     lines.addAll(carried.lines().values());
     boolean showsAllNames = !agent.hasAcls() && !agent.listeners("DNSAddrs").isEmpty();
-    lines.add("dns_addr = " + (showsAllNames ? Toml.quote(loopback() + ":" + DNS_PORT) : "[]"));
+    lines.add("dns_addr = " + (showsAllNames ? TomlText.quote(loopback() + ":" + DNS_PORT) : "[]"));
     if (agent.guardsApi()) {
       lines.add("consul_api_addr = []");
     }
@@ -170,7 +169,7 @@ public final class BesideConsul {
 
   private static void add(List<String> lines, String key, @Nullable Object value) {
     if (value != null) {
-      lines.add(key + " = " + Toml.quote(value));
+      lines.add(key + " = " + TomlText.quote(value));
     }
   }
 }

@@ -4,9 +4,9 @@ import static dev.verdigris.admin.JsonFields.flag;
 import static dev.verdigris.admin.JsonFields.text;
 
 import dev.verdigris.admin.AdminCommand;
-import dev.verdigris.cli.output.Toml;
-import dev.verdigris.cli.support.AddressText;
+import dev.verdigris.config.AddressText;
 import dev.verdigris.config.Config;
+import dev.verdigris.config.TomlText;
 import dev.verdigris.discovery.dns.DnsConfig;
 import dev.verdigris.discovery.frontend.DiscoveryConfig;
 import dev.verdigris.discovery.regions.RegionsConfig;
@@ -71,11 +71,11 @@ record CarriedSettings(
   /// Returns the line of TOML for each key, which is a comment if the key is not set.
   Map<String, String> lines() {
     var values = new LinkedHashMap<String, String>();
-    values.put("advertise_addr", Toml.quote(address));
-    values.put("advertise_addr_wan", wanAddress.isEmpty() ? "" : Toml.quote(wanAddress));
+    values.put("advertise_addr", TomlText.quote(address));
+    values.put("advertise_addr_wan", wanAddress.isEmpty() ? "" : TomlText.quote(wanAddress));
     values.put("translate_wan_addrs", Boolean.toString(translatesWan));
     values.put("node_meta", ConfigFragment.list(new TreeMap<>(meta).entrySet()));
-    values.put("dns_domain", Toml.quote(domain));
+    values.put("dns_domain", TomlText.quote(domain));
     values.put("dns_only_passing", Boolean.toString(onlyPassing));
     values.put("dns_ttl_secs", Long.toString(ttlSeconds));
     values.put(
@@ -112,7 +112,7 @@ record CarriedSettings(
         file.write(before);
       }
     }
-    Map<String, String> overridden = missingIn(node.target().nodeConfig());
+    Map<String, String> overridden = missingIn(node.locator().readConfig());
     var losses = new ArrayList<Loss>();
     missing.forEach(
         (key, line) -> {

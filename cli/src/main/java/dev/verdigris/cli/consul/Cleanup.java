@@ -1,6 +1,5 @@
 package dev.verdigris.cli.consul;
 
-import dev.verdigris.cli.support.CommandFailedException;
 import dev.verdigris.config.ConsulConfig;
 import java.io.IOException;
 import java.util.regex.Pattern;
@@ -17,7 +16,7 @@ final class Cleanup {
   static void run(LocalNode node, Report report) throws IOException {
     var file = new TakeOverFile(node);
     if (file.stage() != TakeOverFile.Stage.MOVED && file.stage() != TakeOverFile.Stage.FINISHED) {
-      throw new CommandFailedException(
+      throw new MigrationException(
           "this host has not moved; run `verdigris consul take-over` first");
     }
     ConfigFragment settings = node.fragment(BesideConsul.FILE);
@@ -25,7 +24,7 @@ final class Cleanup {
     boolean isClean = false;
     try {
       settings.write(CLIENT_SETTINGS.matcher(before).replaceAll(""));
-      ConsulConfig rest = node.target().nodeConfig().get(ConsulConfig.class);
+      ConsulConfig rest = node.locator().readConfig().get(ConsulConfig.class);
       isClean = rest.token() == null && rest.tls() == null && rest.basicAuth() == null;
     } finally {
       if (!isClean) {
@@ -33,7 +32,7 @@ final class Cleanup {
       }
     }
     if (!isClean) {
-      throw new CommandFailedException(
+      throw new MigrationException(
           "credentials in [consul.client] are also set outside "
               + settings.file()
               + "; remove them first");

@@ -1,6 +1,5 @@
 package dev.verdigris.cli.consul;
 
-import dev.verdigris.cli.support.CommandFailedException;
 import dev.verdigris.consul.ConsulClient;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -16,11 +15,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Copies what belongs to the whole cluster from Consul. It reads everything before it changes anything.
 final class ClusterImport {
-  /// @param overwrites whether Consul wins conflicts
-  /// @param writesBack whether to copy the keys that only Verdigris has changed to Consul
-  /// @param excluded prefixes of keys to leave out, besides those of earlier imports
-  record Options(boolean isDryRun, boolean overwrites, boolean writesBack, List<String> excluded) {}
-
   /// What an import has read.
   ///
   /// @param conflicts the number of items that it has left as they are
@@ -36,12 +30,12 @@ final class ClusterImport {
 
   private final ConsulAgent consul;
   private final LocalNode node;
-  private final Options options;
+  private final ImportOptions options;
   private final Report report;
   private final Progress progress;
 
   ClusterImport(
-      ConsulAgent consul, LocalNode node, Options options, Report report, Progress progress) {
+      ConsulAgent consul, LocalNode node, ImportOptions options, Report report, Progress progress) {
     this.consul = consul;
     this.node = node;
     this.options = options;
@@ -64,7 +58,7 @@ final class ClusterImport {
     }
     Keys keys = Keys.read(consul.api(), excluded, progress);
     if (keys.inConsul().size() > Keys.KEYS_MAX) {
-      throw new CommandFailedException(
+      throw new MigrationException(
           "Consul has %d keys, but the limit is %d; leave some out with `verdigris consul import --exclude PREFIX`"
               .formatted(keys.inConsul().size(), Keys.KEYS_MAX));
     }

@@ -1,7 +1,7 @@
 package dev.verdigris.cli.consul;
 
-import dev.verdigris.cli.output.Toml;
 import dev.verdigris.config.ConfigSource;
+import dev.verdigris.config.TomlText;
 import dev.verdigris.io.AtomicFiles;
 import dev.verdigris.io.AtomicFiles.Access;
 import java.io.IOException;
@@ -24,7 +24,10 @@ record ConfigFragment(Path file) {
   }
 
   static String list(Collection<?> values) {
-    return values.stream().map(Toml::quote).distinct().collect(Collectors.joining(", ", "[", "]"));
+    return values.stream()
+        .map(TomlText::quote)
+        .distinct()
+        .collect(Collectors.joining(", ", "[", "]"));
   }
 
   /// Returns an empty string if the file does not exist.

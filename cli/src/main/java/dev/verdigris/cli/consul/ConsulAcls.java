@@ -12,8 +12,7 @@ import dev.verdigris.access.Identity;
 import dev.verdigris.access.Policy;
 import dev.verdigris.access.Resource;
 import dev.verdigris.access.Role;
-import dev.verdigris.cli.security.PolicyFiles;
-import dev.verdigris.cli.support.CommandFailedException;
+import dev.verdigris.agent.users.PolicyParser;
 import dev.verdigris.consul.ConsulClient;
 import dev.verdigris.consul.ConsulException;
 import dev.verdigris.discovery.definition.InvalidDefinitionException;
@@ -75,7 +74,7 @@ final class ConsulAcls {
       var own = new Identity("consul", Role.READ, false, null, acls.policyOf(token));
       for (Resource each : List.of(Resource.KEY, Resource.SERVICE, Resource.NODE, Resource.QUERY)) {
         if (!own.allowsAll(Access.READ, each, "")) {
-          throw new CommandFailedException(
+          throw new MigrationException(
               "the Consul token cannot read every " + each.label() + advice);
         }
       }
@@ -83,12 +82,12 @@ final class ConsulAcls {
       Object listed =
           consul.api().get("acl/token/" + ConsulClient.encode(text(token, "AccessorID")));
       if (text(listed, "SecretID").equals(HIDDEN_SECRET)) {
-        throw new CommandFailedException(
+        throw new MigrationException(
             "the Consul token cannot read the secrets of tokens, or queries without a name"
                 + advice);
       }
     } catch (ConsulException | InvalidDefinitionException failure) {
-      throw new CommandFailedException(
+      throw new MigrationException(
           "cannot tell what the Consul token may read: " + failure.getMessage() + advice);
     }
     return acls;
@@ -229,7 +228,7 @@ final class ConsulAcls {
   private static List<Policy.Rule> parse(@Nullable Object policy)
       throws InvalidDefinitionException {
     try {
-      return PolicyFiles.parse("rules", text(policy, "Rules")).rules();
+      return PolicyParser.parse("rules", text(policy, "Rules")).rules();
     } catch (InvalidDefinitionException invalid) {
       throw new InvalidDefinitionException(
           "its policy " + text(policy, "Name") + " is not supported: " + invalid.getMessage());

@@ -8,7 +8,6 @@ import static dev.verdigris.admin.JsonFields.objects;
 import static dev.verdigris.admin.JsonFields.text;
 import static dev.verdigris.admin.JsonFields.texts;
 
-import dev.verdigris.cli.support.CommandFailedException;
 import dev.verdigris.consul.ConsulClient;
 import dev.verdigris.consul.ConsulException;
 import dev.verdigris.net.HostAddresses;
@@ -34,14 +33,14 @@ record ConsulAgent(ConsulClient api, Map<String, @Nullable Object> self, List<Ma
   static ConsulAgent read(ConsulClient api) throws IOException {
     Map<String, @Nullable Object> self = entries(api.get("agent/self"));
     if (isVerdigris(self)) {
-      throw new CommandFailedException(
+      throw new MigrationException(
           api + " is a Verdigris node; run this command on a host that has not moved");
     }
     var agent = new ConsulAgent(api, self, objects(api.get("agent/members?segment=_all")));
     if (!agent.hasAcls()
         && agent.members.stream()
             .anyMatch(each -> isServer(each) && text(each.get("Tags"), "acls").equals("1"))) {
-      throw new CommandFailedException(
+      throw new MigrationException(
           "Consul's servers have ACLs, but this agent does not, so it cannot show tokens; set"
               + " acl.enabled in its configuration");
     }

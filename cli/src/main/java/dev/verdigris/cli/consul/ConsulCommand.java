@@ -1,20 +1,19 @@
 package dev.verdigris.cli.consul;
 
+import dev.verdigris.cli.output.Shell;
 import dev.verdigris.cli.support.CommandFailedException;
 import dev.verdigris.cli.support.CommandGroup;
 import dev.verdigris.cli.support.Interruption;
 import dev.verdigris.config.Config;
 import dev.verdigris.config.ConsulConfig;
 import dev.verdigris.consul.ApiRows;
-import dev.verdigris.consul.ConsulClient;
 import dev.verdigris.consul.ConsulSync;
 import dev.verdigris.consul.component.ConsulSetup;
 import dev.verdigris.logs.Logging;
 import dev.verdigris.net.tls.TlsException;
 import java.io.IOException;
-import java.util.ArrayList;
+import java.nio.file.Path;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -40,13 +39,9 @@ public final class ConsulCommand extends CommandGroup {
   int check(@Mixin ConsulConfigOption configuration, @Mixin AcceptOption accept)
       throws IOException, TlsException {
     Predicate<Loss> accepted = accept.accepted();
-    ConsulAgent consul =
-        ConsulAgent.read(
-            ConsulSetup.client(ConsulEnvironment.read(target().context().environment(), null)));
-    Findings found =
-        MoveCheck.run(consul, AgentFiles.read(configuration.paths()), Set.of(), progress());
-    found.print(report());
-    return found.losses().stream().allMatch(accepted) ? ExitCode.OK : ExitCode.SOFTWARE;
+    return migration().check(configuration.paths()).stream().allMatch(accepted)
+        ? ExitCode.OK
+        : ExitCode.SOFTWARE;
   }
 
   @Command(
@@ -69,14 +64,10 @@ public final class ConsulCommand extends CommandGroup {
               description = "Also copy the keys that only Verdigris has changed to Consul.")
           boolean writesBack)
       throws IOException, TlsException {
-    LocalNode node = LocalNode.of(target());
     var options =
-        new ClusterImport.Options(
+        new ImportOptions(
             isDryRun, overwrites, writesBack, excluded == null ? List.of() : excluded);
-    int conflicts =
-        new ClusterImport(ConsulAgent.read(consulBeside(node)), node, options, report(), progress())
-            .run()
-            .conflicts();
+    int conflicts = migration().importData(options);
     if (conflicts > 0) {
       printNotice(
           "verdigris: conflicts: " + conflicts + "; make both sides equal, or add --overwrite");
@@ -92,16 +83,9 @@ public final class ConsulCommand extends CommandGroup {
           "Ask Consul and this node for every node, service, prepared query and key, and list the"
               + " differences. Exits with 0 only if there are none.")
   int compare() throws IOException, TlsException, InterruptedException {
-    LocalNode node = LocalNode.of(target());
-    ConsulAgent consul = ConsulAgent.read(consulBeside(node));
-    ConsulAcls.requireFullView(consul);
-    var comparison = new Comparison(consul.api(), node);
-    var differences = new ArrayList<>(comparison.ofCatalog());
-    differences.addAll(comparison.ofQueries());
-    differences.addAll(comparison.ofKeys(progress()));
-    differences.forEach(report()::line);
-    printLine(differences.isEmpty() ? "no differences" : "differences: " + differences.size());
-    return differences.isEmpty() ? ExitCode.OK : ExitCode.SOFTWARE;
+    int differences = migration().compare();
+    printLine(differences == 0 ? "no differences" : "differences: " + differences);
+    return differences == 0 ? ExitCode.OK : ExitCode.SOFTWARE;
   }
 
   @Command(
@@ -130,24 +114,31 @@ public final class ConsulCommand extends CommandGroup {
                   "Accept all losses, including those that admit clients that Consul rejects.")
           boolean isForced)
       throws IOException, TlsException, InterruptedException {
-    LocalNode node = LocalNode.of(target());
     try (var interruption = Interruption.install()) {
-      var move =
-          new HostMove(
-              node,
-              consulBeside(node),
-              AgentFiles.read(configuration.paths()),
-              command,
-              isDryRun,
-              report(),
-              progress(),
-              interruption::isRequested);
+      var options =
+          new Migration.HostOptions(
+              configuration.paths(), command, isDryRun, interruption::isRequested);
       if (isUndo) {
-        new TakeOverUndo(move).run();
+        migration().undoTakeOver(options);
       } else {
-        new TakeOver(move, isForced ? _ -> true : accept.accepted()).run();
+        migration()
+            .takeOver(
+                options,
+                isForced ? _ -> true : accept.accepted(),
+                undoCommand(configuration.paths()));
       }
     }
+  }
+
+  private String undoCommand(List<Path> agentFiles) {
+    var line = new StringBuilder("verdigris");
+    Path config = target().configFile();
+    if (config != null) {
+      line.append(" --config ").append(Shell.quote(config));
+    }
+    line.append(" consul take-over --undo");
+    agentFiles.forEach(each -> line.append(" --consul-config ").append(Shell.quote(each)));
+    return line.toString();
   }
 
   @Command(
@@ -156,21 +147,15 @@ public final class ConsulCommand extends CommandGroup {
           "Make this host's move final: remove the settings, token and key with which the node"
               + " connected to Consul.")
   void finish() throws IOException {
-    Cleanup.run(LocalNode.of(target()), report());
+    migration().finish();
   }
 
-  private ConsulClient consulBeside(LocalNode node) throws TlsException {
-    return ConsulSetup.client(
-        ConsulEnvironment.read(
-            target().context().environment(), node.config().get(ConsulConfig.class)));
-  }
-
-  private Report report() {
-    return new Report(this::printLine);
-  }
-
-  private Progress progress() {
-    return new Progress(this::printNotice);
+  private Migration migration() {
+    return new Migration(
+        new TargetLocator(target()),
+        target().context().environment(),
+        this::printLine,
+        this::printNotice);
   }
 
   /// Runs until SIGTERM or SIGINT, and then exits with 0.

@@ -1,6 +1,5 @@
 package dev.verdigris.cli.consul;
 
-import dev.verdigris.cli.support.CommandFailedException;
 import dev.verdigris.config.ConsulConfig;
 import dev.verdigris.net.tls.KeyFiles;
 import dev.verdigris.node.files.TextFile;
@@ -38,7 +37,7 @@ final class ConsulEnvironment {
       boolean isSocket = address.startsWith(ConsulConfig.UNIX + "/");
       boolean isSecure = url.startsWith("https://") || isTrue(variables, "CONSUL_HTTP_SSL", false);
       if (!isSocket && !address.matches("([\\w.-]+|\\[[\\p{XDigit}:.]+]):\\d{1,5}")) {
-        throw new CommandFailedException(
+        throw new MigrationException(
             "CONSUL_HTTP_ADDR must be a host and a port, as in "
                 + DEFAULT_ADDRESS
                 + ", or unix:///PATH");
@@ -75,7 +74,7 @@ final class ConsulEnvironment {
         .toLowerCase(Locale.ROOT)) {
       case "1", "t", "true" -> true;
       case "0", "f", "false" -> false;
-      default -> throw new CommandFailedException(name + " must be true or false");
+      default -> throw new MigrationException(name + " must be true or false");
     };
   }
 
@@ -84,11 +83,11 @@ final class ConsulEnvironment {
     try {
       String token = file == null ? variables.get("CONSUL_HTTP_TOKEN") : TextFile.read(file);
       if (token != null && !token.strip().matches("[!-~]+")) {
-        throw new CommandFailedException("the Consul token must be printable ASCII without spaces");
+        throw new MigrationException("the Consul token must be printable ASCII without spaces");
       }
       return token == null ? null : token.strip();
     } catch (TextFileException unreadable) {
-      throw new CommandFailedException("CONSUL_HTTP_TOKEN_FILE: " + unreadable.getMessage());
+      throw new MigrationException("CONSUL_HTTP_TOKEN_FILE: " + unreadable.getMessage());
     }
   }
 
@@ -96,7 +95,7 @@ final class ConsulEnvironment {
     Path certificate = path(variables, "CONSUL_CLIENT_CERT");
     Path key = path(variables, "CONSUL_CLIENT_KEY");
     if ((certificate == null) != (key == null)) {
-      throw new CommandFailedException("set both CONSUL_CLIENT_CERT and CONSUL_CLIENT_KEY");
+      throw new MigrationException("set both CONSUL_CLIENT_CERT and CONSUL_CLIENT_KEY");
     }
     String name = variables.get("CONSUL_TLS_SERVER_NAME");
     return new ConsulConfig.Tls(

@@ -1,11 +1,8 @@
 package dev.verdigris.cli.consul;
 
-import dev.verdigris.cli.output.Shell;
-import dev.verdigris.cli.support.CommandFailedException;
 import dev.verdigris.consul.ConsulClient;
 import dev.verdigris.discovery.model.Check;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -48,20 +45,8 @@ record HostMove(
 
   void requireNotInterrupted() {
     if (isInterrupted.getAsBoolean()) {
-      throw new CommandFailedException("interrupted before the Consul agent was stopped");
+      throw new MigrationException("interrupted before the Consul agent was stopped");
     }
-  }
-
-  /// Returns the command line that moves this host back.
-  String undoCommand() {
-    var line = new StringBuilder("verdigris");
-    Path config = node.target().configFile();
-    if (config != null) {
-      line.append(" --config ").append(Shell.quote(config));
-    }
-    line.append(" consul take-over --undo");
-    files.paths().forEach(each -> line.append(" --consul-config ").append(Shell.quote(each)));
-    return line.toString();
   }
 
   /// Starts the command, or asks the operator.
@@ -80,7 +65,7 @@ record HostMove(
     return new ClusterImport(
             agent,
             node,
-            new ClusterImport.Options(isDryRun, false, writesBack, List.of()),
+            new ImportOptions(isDryRun, false, writesBack, List.of()),
             report,
             progress)
         .run();

@@ -3,7 +3,6 @@ package dev.verdigris.cli.consul;
 import static dev.verdigris.admin.JsonFields.objects;
 import static dev.verdigris.admin.JsonFields.text;
 
-import dev.verdigris.cli.support.CommandFailedException;
 import dev.verdigris.client.Statement;
 import dev.verdigris.json.JsonTrees;
 import java.io.IOException;
@@ -57,7 +56,7 @@ final class ImportLedger {
             .sorted()
             .toList();
     if (servers.isEmpty()) {
-      throw new CommandFailedException("Consul's catalog lists no server yet; try again");
+      throw new MigrationException("Consul's catalog lists no server yet; try again");
     }
     Map<String, ImportPlan.Recorded> known = read(node, SERVER);
     String source =

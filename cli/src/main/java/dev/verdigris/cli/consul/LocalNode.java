@@ -1,8 +1,6 @@
 package dev.verdigris.cli.consul;
 
 import dev.verdigris.admin.AdminRequest;
-import dev.verdigris.cli.support.CommandFailedException;
-import dev.verdigris.cli.support.Target;
 import dev.verdigris.client.AdminClient;
 import dev.verdigris.client.Statement;
 import dev.verdigris.client.VerdigrisClient;
@@ -17,7 +15,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -25,26 +22,26 @@ import org.jspecify.annotations.Nullable;
 /// The running node on this host, as the steps of a move use it.
 ///
 /// @param api its Consul API, at an address that it does not take from Consul
-record LocalNode(Target target, Config config, ConsulClient api, VerdigrisClient sql) {
+record LocalNode(NodeLocator locator, Config config, ConsulClient api, VerdigrisClient sql) {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-  static LocalNode of(Target target) throws IOException {
-    Config config = target.nodeConfig();
+  static LocalNode of(NodeLocator locator) throws IOException {
+    Config config = locator.readConfig();
     DiscoveryConfig discovery = config.get(DiscoveryConfig.class);
     List<InetSocketAddress> addresses = discovery.frontEnd(ConsulApiConfig.class).plainAddresses();
     if (config.get(ConsulConfig.class).migration() == ConsulConfig.Migration.NONE
         || !discovery.isEnabled()
         || addresses.isEmpty()) {
-      throw new CommandFailedException(
+      throw new MigrationException(
           "this node is not set up for a move from Consul; run `verdigris join --from-consul`,"
               + " which also works on a member");
     }
-    String address = Target.client(addresses.getLast(), null).node().getRawAuthority();
+    String address = locator.addressOf(addresses.getLast());
     return new LocalNode(
-        target,
+        locator,
         config,
-        ConsulClient.ofNode(address, target.token()),
-        target.api().requiringReadyNode());
+        ConsulClient.ofNode(address, locator.token()),
+        locator.api().requiringReadyNode());
   }
 
   DiscoveryConfig discovery() {
@@ -60,14 +57,11 @@ record LocalNode(Target target, Config config, ConsulClient api, VerdigrisClient
   }
 
   ConfigFragment fragment(String name) {
-    return ConfigFragment.of(
-        Objects.requireNonNullElse(target.configFile(), target.context().defaultConfig())
-            .toAbsolutePath(),
-        name);
+    return ConfigFragment.of(locator.configFile().toAbsolutePath(), name);
   }
 
   List<@Nullable Object> ask(AdminRequest request) {
-    try (AdminClient admin = target.admin()) {
+    try (AdminClient admin = locator.admin()) {
       return request.send(admin);
     }
   }
@@ -88,7 +82,7 @@ record LocalNode(Target target, Config config, ConsulClient api, VerdigrisClient
         Statement.of("SELECT DISTINCT datacenter FROM discovery_nodes WHERE actor <> ''"),
         row -> names.add(String.valueOf(row.getFirst())));
     if (!names.stream().allMatch(consul.datacenter()::equalsIgnoreCase)) {
-      throw new CommandFailedException(
+      throw new MigrationException(
           "this Consul agent is in the datacenter %s, but the cluster has nodes in %s, and they share one KV store; create a cluster for each datacenter, and connect them as regions"
               .formatted(consul.datacenter(), String.join(" and ", names)));
     }

@@ -5,10 +5,10 @@ import java.util.Locale;
 /// Something that clients would notice about a move. The operator accepts it by its name.
 ///
 /// @param name the label of its kind, which for a setting is followed by the setting's name
-record Loss(Kind kind, String name, String description) {
-  static final String SETTING_PREFIX = "setting:";
+public record Loss(Kind kind, String name, String description) {
+  public static final String SETTING_PREFIX = "setting:";
 
-  enum Kind {
+  public enum Kind {
     // Of the datacenter.
     SKIPPED_ITEMS,
     VAULT,
@@ -45,7 +45,7 @@ record Loss(Kind kind, String name, String description) {
     DIFFERENCES,
     UNPUBLISHED;
 
-    String label() {
+    public String label() {
       return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 

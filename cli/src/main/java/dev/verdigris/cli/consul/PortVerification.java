@@ -1,6 +1,6 @@
 package dev.verdigris.cli.consul;
 
-import dev.verdigris.cli.support.AddressText;
+import dev.verdigris.config.AddressText;
 import dev.verdigris.config.ConsulConfig;
 import dev.verdigris.consul.ConsulClient;
 import dev.verdigris.consul.component.ConsulSetup;

@@ -4,7 +4,6 @@ import static dev.verdigris.admin.JsonFields.at;
 import static dev.verdigris.admin.JsonFields.entries;
 
 import dev.verdigris.access.TokenHash;
-import dev.verdigris.cli.support.CommandFailedException;
 import dev.verdigris.client.ClientException;
 import dev.verdigris.consul.ConsulClient;
 import dev.verdigris.consul.PublishedNodes;
@@ -35,27 +34,28 @@ final class TakeOver {
   private final LocalNode node;
   private final TakeOverFile file;
   private final Predicate<Loss> accepted;
+  private final String undoCommand;
 
-  TakeOver(HostMove move, Predicate<Loss> accepted) {
+  TakeOver(HostMove move, Predicate<Loss> accepted, String undoCommand) {
     this.move = move;
     this.node = move.node();
     this.file = new TakeOverFile(node);
     this.accepted = accepted;
+    this.undoCommand = undoCommand;
   }
 
   void run() throws IOException, TlsException, InterruptedException {
     switch (file.stage()) {
       case MOVED, FINISHED -> move.report().line("This host has already moved.");
       case RETURNING ->
-          throw new CommandFailedException(
-              "an undo was interrupted; complete it with --undo first");
+          throw new MigrationException("an undo was interrupted; complete it with --undo first");
       case BESIDE, PREPARED -> takeOver(ConsulAgent.read(move.consul()));
     }
   }
 
   private void takeOver(ConsulAgent agent) throws IOException, TlsException, InterruptedException {
     if (!agent.name().equals(node.discovery().host().name())) {
-      throw new CommandFailedException(
+      throw new MigrationException(
           move.consul() + " is the agent " + agent.name() + ", which is not this host's");
     }
     AgentState state = AgentState.ofConsul(agent, move.files());
@@ -88,16 +88,16 @@ final class TakeOver {
     PortVerification ports = PortVerification.prepare(move, agent, https);
     String omission = switchOver(agent, new Follower(agent, move, state.losses()), imported, https);
     if (!ports.verify()) {
-      throw new CommandFailedException(
+      throw new MigrationException(
           "the agent has stopped, but the node does not serve all its addresses"
               + (omission == null ? "" : ", and lacks some of Consul's last changes")
               + "; see `verdigris doctor`, or move the host back with: "
-              + move.undoCommand());
+              + undoCommand);
     }
     move.report()
         .line("Took over " + subject + ". Keep the Consul agent from starting at the next boot.");
     if (omission != null) {
-      throw new CommandFailedException(
+      throw new MigrationException(
           "the host has moved without some of Consul's last changes: " + omission);
     }
   }
@@ -218,7 +218,7 @@ final class TakeOver {
             .distinct()
             .collect(Collectors.joining(","));
     if (!missing.isEmpty()) {
-      throw new CommandFailedException(
+      throw new MigrationException(
           "clients would notice this move; remove the obstacles, or add --accept " + missing);
     }
   }
@@ -246,7 +246,7 @@ final class TakeOver {
     AgentState ours = AgentState.ofNode(node);
     if (!ours.instances().containsAll(move.files().instances())
         || !ours.states().keySet().containsAll(move.files().checks().keySet())) {
-      throw new CommandFailedException(
+      throw new MigrationException(
           "the node has not loaded the definitions in "
               + move.files().paths()
               + "; let its user read them, and see its log");
@@ -277,7 +277,7 @@ final class TakeOver {
     // A command can fail although its agent is stopping, which takes a few seconds.
     Duration grace = hasFailed.getAsBoolean() ? FAILED_STOP_WAIT_MAX : Duration.ZERO;
     if (!move.await(grace, () -> !isAgentListening(follower))) {
-      throw new CommandFailedException(
+      throw new MigrationException(
           (hasFailed.getAsBoolean() ? "the command of --exec has failed, and " : "")
               + "the Consul agent has not stopped; if it stops later, start it again");
     }
@@ -313,7 +313,7 @@ final class TakeOver {
       } catch (ClientException failure) {
         if (System.nanoTime() - start > PORT_WAIT_MAX.toNanos()) {
           file.shareRegistrations(TakeOverFile.Stage.PREPARED, move.files());
-          throw new CommandFailedException(
+          throw new MigrationException(
               "cannot serve the agent's ports: "
                   + failure.getMessage()
                   + "; start the Consul agent, and repeat this command or add --undo");

@@ -1,8 +1,7 @@
 package dev.verdigris.cli.consul;
 
 import dev.verdigris.admin.AdminCommand;
-import dev.verdigris.cli.support.AddressText;
-import dev.verdigris.cli.support.CommandFailedException;
+import dev.verdigris.config.AddressText;
 import dev.verdigris.discovery.consulapi.ConsulApiConfig;
 import dev.verdigris.discovery.dns.DnsConfig;
 import dev.verdigris.discovery.frontend.DiscoveryConfig;
@@ -55,7 +54,7 @@ final class TakeOverFile {
       }
     }
     if (!text.isEmpty()) {
-      throw new CommandFailedException(
+      throw new MigrationException(
           "the first line of " + fragment.file() + " was changed; restore it");
     }
     return Stage.BESIDE;
@@ -94,7 +93,8 @@ final class TakeOverFile {
             + addresses(
                 agent.listeners("DNSAddrs"), discovery.frontEnd(DnsConfig.class).addresses()));
     // The take-over may have updated the recursors, or the operator may have removed them.
-    DnsConfig dns = node.target().nodeConfig().get(DiscoveryConfig.class).frontEnd(DnsConfig.class);
+    DnsConfig dns =
+        node.locator().readConfig().get(DiscoveryConfig.class).frontEnd(DnsConfig.class);
     if (!AgentDns.read(agent, files).recursors().isEmpty() && !dns.recursors().isEmpty()) {
       lines.add("dns_forward = true");
     }

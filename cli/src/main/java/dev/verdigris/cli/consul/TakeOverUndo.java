@@ -5,7 +5,6 @@ import static dev.verdigris.admin.JsonFields.entries;
 import static dev.verdigris.admin.JsonFields.objects;
 import static dev.verdigris.admin.JsonFields.text;
 
-import dev.verdigris.cli.support.CommandFailedException;
 import dev.verdigris.client.ClientException;
 import dev.verdigris.client.Statement;
 import dev.verdigris.consul.ConsulClient;
@@ -47,10 +46,10 @@ final class TakeOverUndo {
       move.report().line("This host has not moved.");
       return;
     } else if (stage == TakeOverFile.Stage.FINISHED) {
-      throw new CommandFailedException(
+      throw new MigrationException(
           "`verdigris consul finish` has made the move of this host final");
     } else if (keepsHttpsPort()) {
-      throw new CommandFailedException(
+      throw new MigrationException(
           "the agent could not start, because your "
               + AgentHttps.TABLES
               + " has its HTTPS port;"
@@ -81,7 +80,7 @@ final class TakeOverUndo {
           failure);
     }
     if (conflicts > 0) {
-      throw new CommandFailedException(
+      throw new MigrationException(
           "the import has "
               + conflicts
               + " conflicts; resolve them with `verdigris consul import`");
@@ -154,7 +153,7 @@ final class TakeOverUndo {
         });
     ConsulAgent agent = started.get();
     if (agent == null) {
-      throw new CommandFailedException(
+      throw new MigrationException(
           "the Consul agent has not started: " + lastFailure.get() + "; " + restore(before));
     }
     file.shareRegistrations(TakeOverFile.Stage.PREPARED, move.files());

@@ -8,8 +8,6 @@ import dev.verdigris.access.TokenHash;
 import dev.verdigris.access.User;
 import dev.verdigris.agent.users.UserReply;
 import dev.verdigris.agent.users.UserRequest;
-import dev.verdigris.cli.security.PolicyFiles;
-import dev.verdigris.cli.support.CommandFailedException;
 import dev.verdigris.consul.ConsulClient;
 import dev.verdigris.discovery.definition.InvalidDefinitionException;
 import dev.verdigris.json.JsonTrees;
@@ -70,10 +68,10 @@ record Tokens(Map<String, UserRequest.Replacement> users, Map<String, String> un
             : api.get("acl/token/" + ConsulClient.encode(text(listed, "AccessorID")));
     String secret = text(token, "SecretID");
     if (secret.equals(ConsulAcls.HIDDEN_SECRET)) {
-      throw new CommandFailedException(
+      throw new MigrationException(
           "the Consul token cannot read the secrets of tokens, which needs acl = \"write\"; set"
               + " CONSUL_HTTP_TOKEN to a management token");
-    } else if (secret.length() < PolicyFiles.TOKEN_CHARS_MIN) {
+    } else if (secret.length() < TokenHash.TOKEN_CHARS_MIN) {
       throw new InvalidDefinitionException(
           "its secret is short enough to guess; replace the token");
     }

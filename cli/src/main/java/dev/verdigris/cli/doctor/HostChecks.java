@@ -1,6 +1,6 @@
 package dev.verdigris.cli.doctor;
 
-import dev.verdigris.cli.support.AddressText;
+import dev.verdigris.config.AddressText;
 import dev.verdigris.config.Config;
 import dev.verdigris.net.FailureReason;
 import dev.verdigris.net.HostAddresses;

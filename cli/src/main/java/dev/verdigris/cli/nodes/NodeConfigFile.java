@@ -1,6 +1,6 @@
 package dev.verdigris.cli.nodes;
 
-import static dev.verdigris.cli.output.Toml.quote;
+import static dev.verdigris.config.TomlText.quote;
 
 import dev.verdigris.config.Config;
 import dev.verdigris.config.ConfigException;

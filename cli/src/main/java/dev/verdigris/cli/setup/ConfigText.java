@@ -1,9 +1,9 @@
 package dev.verdigris.cli.setup;
 
-import static dev.verdigris.cli.output.Toml.quote;
+import static dev.verdigris.config.TomlText.quote;
 
-import dev.verdigris.cli.output.Toml;
 import dev.verdigris.config.DefaultPaths;
+import dev.verdigris.config.TomlText;
 import dev.verdigris.pki.Applicant;
 import dev.verdigris.pki.Endpoint;
 import dev.verdigris.pki.PkiFiles;
@@ -85,7 +85,7 @@ record ConfigText(
     String list = present.find() && present.group(1).startsWith("[") ? present.group(1) : "[]";
     String added =
         bootstrap.stream()
-            .map(Toml::quote)
+            .map(TomlText::quote)
             .filter(peer -> !list.contains(peer))
             .collect(Collectors.joining(", "));
     String result =

@@ -1,9 +1,9 @@
 package dev.verdigris.cli.setup;
 
-import dev.verdigris.cli.output.Toml;
 import dev.verdigris.cli.support.CommandFailedException;
 import dev.verdigris.cli.support.Target;
 import dev.verdigris.config.Config;
+import dev.verdigris.config.TomlText;
 import dev.verdigris.discovery.frontend.DiscoveryConfig;
 import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.pki.Applicant;
@@ -60,7 +60,7 @@ record RegionalNode(Config config, PkiFiles pki, Applicant node, URI api) {
                     gateway.apiUrl(),
                     gateway.layout().adminToken(),
                     gateway.layout().pki().authority())
-                .map(Toml::quote)
+                .map(TomlText::quote)
                 .toArray());
   }
 }

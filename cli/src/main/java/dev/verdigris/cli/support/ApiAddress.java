@@ -1,6 +1,7 @@
 package dev.verdigris.cli.support;
 
 import dev.verdigris.component.HttpUrls;
+import dev.verdigris.config.AddressText;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;

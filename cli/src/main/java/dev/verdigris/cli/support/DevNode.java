@@ -4,6 +4,7 @@ import dev.verdigris.admin.BasicCommand;
 import dev.verdigris.admin.StatusReply;
 import dev.verdigris.client.AdminClient;
 import dev.verdigris.client.ClientException;
+import dev.verdigris.config.AddressText;
 import dev.verdigris.config.Config;
 import dev.verdigris.config.ConfigSource;
 import dev.verdigris.net.FailureReason;

@@ -2,6 +2,7 @@ package dev.verdigris.cli.support;
 
 import dev.verdigris.client.AdminClient;
 import dev.verdigris.client.VerdigrisClient;
+import dev.verdigris.config.AddressText;
 import dev.verdigris.config.Config;
 import dev.verdigris.config.ConfigException;
 import dev.verdigris.config.ConfigSource;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpServer;
 import dev.verdigris.agent.Agent;
 import dev.verdigris.cli.Cli;
-import dev.verdigris.cli.support.AddressText;
+import dev.verdigris.config.AddressText;
 import dev.verdigris.config.Config;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.agent.Agent;
 import dev.verdigris.cli.Cli;
-import dev.verdigris.cli.support.AddressText;
 import dev.verdigris.cli.support.Target;
 import dev.verdigris.client.Statement;
+import dev.verdigris.config.AddressText;
 import dev.verdigris.config.Config;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.OpenMode;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.verdigris.agent.Agent;
 import dev.verdigris.agent.AgentException;
 import dev.verdigris.cli.Cli;
-import dev.verdigris.cli.support.AddressText;
+import dev.verdigris.config.AddressText;
 import dev.verdigris.config.Config;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -7,6 +7,9 @@ import java.util.HexFormat;
 ///
 /// @param hex the SHA-256 hash in lowercase hexadecimal
 public record TokenHash(String hex) {
+  /// A shorter token could be guessed. Consul's have 36 characters.
+  public static final int TOKEN_CHARS_MIN = 16;
+
   private static final String PREFIX = "sha256:";
   private static final int HEX_CHARS = 64;
 

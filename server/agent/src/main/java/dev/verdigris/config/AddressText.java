@@ -1,4 +1,4 @@
-package dev.verdigris.cli.support;
+package dev.verdigris.config;
 
 import java.net.InetSocketAddress;
 

@@ -1,8 +1,8 @@
-package dev.verdigris.cli.output;
+package dev.verdigris.config;
 
 /// Writes values for configuration files.
-public final class Toml {
-  private Toml() {}
+public final class TomlText {
+  private TomlText() {}
 
   /// Returns a TOML basic string.
   public static String quote(Object value) {
