@@ -46,6 +46,7 @@
     <module>server/bridge</module>
     <module>server/discovery</module>
     <module>server/agent</module>
+    <module>server/migration</module>
     <module>cli</module>
     <module>sim</module>
     <module>testing/sim</module>
@@ -69,6 +70,7 @@
          source, because a test jar would be missing in builds that skip the tests. -->
     <test.fixtures>${project.build.testSourceDirectory}</test.fixtures>
     <crr.fixtures>${maven.multiModuleProjectDirectory}/engine/crr/src/test/java/dev/verdigris/crr/testing</crr.fixtures>
+    <migration.fixtures>${maven.multiModuleProjectDirectory}/server/migration/src/test/java/dev/verdigris/migration/testing</migration.fixtures>
     <store.fixtures>${maven.multiModuleProjectDirectory}/engine/store/src/test/java/dev/verdigris/store/testing</store.fixtures>
 
     <assertj.version>3.27.7</assertj.version>
@@ -239,6 +241,11 @@
       <dependency>
         <groupId>dev.verdigris</groupId>
         <artifactId>verdigris-templates</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.verdigris</groupId>
+        <artifactId>verdigris-migration</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

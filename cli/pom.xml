@@ -17,6 +17,7 @@
     <dist.directory>${project.build.directory}/dist/verdigris</dist.directory>
     <dist.jars>${project.build.directory}/dist-jars</dist.jars>
     <quic.jar>netty-codec-native-quic-${netty.version}</quic.jar>
+    <test.fixtures>${migration.fixtures}</test.fixtures>
     <test.classes.at.a.time>4</test.classes.at.a.time>
   </properties>
 
@@ -64,6 +65,10 @@
     <dependency>
       <groupId>dev.verdigris</groupId>
       <artifactId>verdigris-consul</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.verdigris</groupId>
+      <artifactId>verdigris-migration</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.verdigris</groupId>

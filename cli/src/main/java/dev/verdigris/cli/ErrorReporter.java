@@ -1,7 +1,6 @@
 package dev.verdigris.cli;
 
 import dev.verdigris.agent.AgentException;
-import dev.verdigris.cli.consul.MigrationException;
 import dev.verdigris.cli.devcluster.TopologyException;
 import dev.verdigris.cli.input.InputException;
 import dev.verdigris.cli.nodes.NodeFailedException;
@@ -10,6 +9,7 @@ import dev.verdigris.cli.support.CommandFailedException;
 import dev.verdigris.cli.support.Target;
 import dev.verdigris.client.ClientException;
 import dev.verdigris.config.ConfigException;
+import dev.verdigris.migration.MigrationException;
 import dev.verdigris.net.FailureReason;
 import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.node.files.FileProblem;

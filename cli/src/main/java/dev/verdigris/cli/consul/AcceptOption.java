@@ -1,6 +1,7 @@
 package dev.verdigris.cli.consul;
 
 import dev.verdigris.cli.support.CommandFailedException;
+import dev.verdigris.migration.Loss;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;

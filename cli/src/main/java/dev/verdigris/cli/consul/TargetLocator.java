@@ -4,6 +4,7 @@ import dev.verdigris.cli.support.Target;
 import dev.verdigris.client.AdminClient;
 import dev.verdigris.client.VerdigrisClient;
 import dev.verdigris.config.Config;
+import dev.verdigris.migration.NodeLocator;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;

@@ -1,9 +1,6 @@
-/// The `consul` command: the steps of a move from Consul, and the mirror as a separate process. See
-/// `docs/design/consul-migration.md`.
+/// The `consul` command: the options and exit codes of a move from Consul, and the mirror as a separate process.
 ///
-/// Start at [ConsulCommand]. [ClusterImport] copies each [Dataset], and [TakeOver] moves a host, after a
-/// [MoveCheck] and a [Rehearsal]. The commands use a node only through its APIs and its configuration.
-/// Only [ImportFollower], [PortVerification] and [TakeOverUndo] start threads.
+/// Start at [ConsulCommand], which runs on the main thread. The steps are in [dev.verdigris.migration.Migration].
 @NullMarked
 package dev.verdigris.cli.consul;
 

@@ -1,9 +1,9 @@
 package dev.verdigris.cli.setup;
 
-import dev.verdigris.cli.consul.BesideConsul;
 import dev.verdigris.cli.support.CommandFailedException;
 import dev.verdigris.component.config.HostName;
 import dev.verdigris.discovery.definition.Names;
+import dev.verdigris.migration.BesideConsul;
 import dev.verdigris.net.HostAddresses;
 import dev.verdigris.pki.Applicant;
 import dev.verdigris.pki.Endpoint;

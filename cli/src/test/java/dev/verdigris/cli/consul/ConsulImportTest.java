@@ -8,8 +8,10 @@ import dev.verdigris.admin.JsonFields;
 import dev.verdigris.agent.Agent;
 import dev.verdigris.cli.Cli;
 import dev.verdigris.config.Config;
+import dev.verdigris.config.ConfigSource;
 import dev.verdigris.consul.ConsulClient;
 import dev.verdigris.io.ReservedPort;
+import dev.verdigris.migration.testing.CurrentConsul;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -74,6 +76,11 @@ class ConsulImportTest {
   void stop() {
     agent.close();
     consul.close();
+  }
+
+  private void writeFragment(String name, String text) throws IOException {
+    Path directory = new ConfigSource(config, Map.of(), List.of()).directory();
+    Files.writeString(Files.createDirectories(directory).resolve(name), text);
   }
 
   private int runImport() {
@@ -270,8 +277,7 @@ class ConsulImportTest {
         "agent/self",
         "{'Config':{'Datacenter':'dc1','NodeName':'a'},'DebugConfig':{'HTTPAddrs':['tcp://%s']}}"
             .formatted(consul.address()));
-    ConfigFragment.of(config, "zzz.toml")
-        .write("discovery.consul_api_addr = '127.0.0.1:" + port + "'");
+    writeFragment("zzz.toml", "discovery.consul_api_addr = '127.0.0.1:" + port + "'");
     FutureTask<Integer> status = startTakeOver(definitions);
 
     consul.close();
@@ -287,7 +293,7 @@ class ConsulImportTest {
   void takeOverStopsAtOverriddenSettingAndAtMissingDatacenter(@TempDir Path definitions)
       throws IOException {
     consul.responses.put("catalog/datacenters", "['dc1','dc2']");
-    ConfigFragment.of(config, "own.toml").write("discovery.dns_ttl_secs = 9");
+    writeFragment("own.toml", "discovery.dns_ttl_secs = 9");
     String files = "--consul-config=" + definitions;
 
     assertThat(run("take-over", files)).isOne();

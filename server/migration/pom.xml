@@ -1,0 +1,59 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>dev.verdigris</groupId>
+    <artifactId>verdigris</artifactId>
+    <version>0.6.0</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+
+  <artifactId>verdigris-migration</artifactId>
+  <name>Verdigris migration</name>
+  <description>The steps of a move from Consul: check, import, compare and take over.</description>
+
+  <dependencies>
+    <dependency>
+      <groupId>dev.verdigris</groupId>
+      <artifactId>verdigris-access</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.verdigris</groupId>
+      <artifactId>verdigris-admin</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.verdigris</groupId>
+      <artifactId>verdigris-agent</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.verdigris</groupId>
+      <artifactId>verdigris-client</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.verdigris</groupId>
+      <artifactId>verdigris-consul</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.verdigris</groupId>
+      <artifactId>verdigris-discovery</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.verdigris</groupId>
+      <artifactId>verdigris-net</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.verdigris</groupId>
+      <artifactId>verdigris-pki</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dnsjava</groupId>
+      <artifactId>dnsjava</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>tools.jackson.core</groupId>
+      <artifactId>jackson-core</artifactId>
+    </dependency>
+  </dependencies>
+</project>

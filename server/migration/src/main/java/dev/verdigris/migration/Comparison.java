@@ -1,0 +1,189 @@
+package dev.verdigris.migration;
+
+import static dev.verdigris.admin.JsonFields.at;
+import static dev.verdigris.admin.JsonFields.entries;
+import static dev.verdigris.admin.JsonFields.number;
+import static dev.verdigris.admin.JsonFields.objects;
+import static dev.verdigris.admin.JsonFields.text;
+import static dev.verdigris.admin.JsonFields.texts;
+
+import dev.verdigris.consul.ConsulClient;
+import dev.verdigris.consul.PublishedNodes;
+import dev.verdigris.consul.ServicePorts;
+import dev.verdigris.discovery.definition.QueryDefinition;
+import dev.verdigris.discovery.model.Status;
+import dev.verdigris.json.JsonTrees;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// Asks Consul and the node the same questions, and lists the answers that differ.
+final class Comparison {
+  /// Returns the answers of one side, by question.
+  private interface Questions {
+    Map<String, String> ask(ConsulClient api) throws IOException;
+  }
+
+  private final ConsulClient consul;
+  private final LocalNode node;
+
+  Comparison(ConsulClient consul, LocalNode node) {
+    this.consul = consul;
+    this.node = node;
+  }
+
+  /// Returns the differences in nodes and instances.
+  List<String> ofCatalog() throws IOException, InterruptedException {
+    return lasting(this::catalog);
+  }
+
+  /// Returns the differences in some services of another datacenter.
+  List<String> ofServices(String datacenter, Set<String> services)
+      throws IOException, InterruptedException {
+    return lasting(api -> instances(api, datacenter, services)).stream()
+        .map(each -> "in " + datacenter + ", " + each)
+        .toList();
+  }
+
+  List<String> ofQueries() throws IOException, InterruptedException {
+    return lasting(Comparison::queries);
+  }
+
+  /// Reports hashes, because values may be secrets. A key counts even if it keeps changing, because
+  /// only an import copies it.
+  List<String> ofKeys(Progress progress) throws IOException, InterruptedException {
+    Set<String> first =
+        keys(progress).stream().map(Difference::question).collect(Collectors.toSet());
+    if (first.isEmpty()) {
+      return List.of();
+    }
+    Thread.sleep(Difference.SETTLE_TIME);
+    return keys(progress).stream()
+        .filter(each -> first.contains(each.question()))
+        .map(Difference::toString)
+        .toList();
+  }
+
+  private List<Difference> keys(Progress progress) throws IOException {
+    Keys keys = Keys.read(consul, ImportLedger.excludedPrefixes(node), progress);
+    Map<String, String> ours = keys.readNode(node);
+    ours.keySet().removeIf(keys::isExcluded);
+    Map<String, String> theirs = keys.inConsul();
+    keys.unsupported().keySet().forEach(key -> theirs.put(key, "unsupported"));
+    return Difference.between(differing(theirs, ours), differing(ours, theirs));
+  }
+
+  private static Map<String, String> differing(
+      Map<String, String> hashes, Map<String, String> others) {
+    var answers = new HashMap<String, String>();
+    hashes.forEach(
+        (key, hash) -> {
+          if (!hash.equals(others.get(key))) {
+            answers.put("key " + key, "a value with the hash " + hash.substring(0, 6));
+          }
+        });
+    return answers;
+  }
+
+  private List<String> lasting(Questions questions) throws IOException, InterruptedException {
+    return Difference.lasting(
+        _ -> Difference.between(questions.ask(consul), questions.ask(node.api())),
+        Difference.SETTLE_TIME);
+  }
+
+  private Map<String, String> catalog(ConsulClient api) throws IOException {
+    var answers = new HashMap<String, String>();
+    for (Map<?, ?> each : objects(api.get("catalog/nodes"))) {
+      if (hostOf(each).equals(text(each, "Node"))) {
+        answers.put(
+            "node " + text(each, "Node"), text(each, "Address") + " " + ApiEntries.nodeMeta(each));
+      }
+    }
+    Set<String> services = entries(api.get("catalog/services")).keySet();
+    services.remove(AgentState.SERVERS); // Consul lists only the servers that have not moved.
+    answers.putAll(instances(api, node.discovery().host().datacenter(), services));
+    return answers;
+  }
+
+  /// Specifies the datacenter, so that a service does not fail over.
+  private static Map<String, String> instances(
+      ConsulClient api, String datacenter, Set<String> services) throws IOException {
+    var answers = new HashMap<String, String>();
+    for (String name : services) {
+      for (Map<?, ?> each :
+          objects(
+              api.get(
+                  "health/service/"
+                      + ConsulClient.encode(name)
+                      + "?dc="
+                      + ConsulClient.encode(datacenter)))) {
+        String question = "instance " + instanceOf(each);
+        if (ApiEntries.isPublished(each.get("Node")) || !answers.containsKey(question)) {
+          answers.put(question, describe(each));
+        }
+      }
+    }
+    return answers;
+  }
+
+  private static String describe(Map<?, ?> entry) {
+    Object service = entry.get("Service");
+    String address =
+        text(service, "Address").isEmpty()
+            ? text(entry.get("Node"), "Address")
+            : text(service, "Address");
+    Status status =
+        objects(entry.get("Checks")).stream()
+            .map(each -> ApiEntries.check(each).status())
+            .reduce(Status.PASSING, Status::worst);
+    return "%s at %s:%d, %s, tags %s, metadata %s, weights %d/%d"
+        .formatted(
+            text(service, "Service"),
+            address,
+            ServicePorts.portOf(service),
+            status.label(),
+            texts(service, "Tags"),
+            ApiEntries.strings(at(service, "Meta")),
+            number(at(service, "Weights"), "Passing"),
+            number(at(service, "Weights"), "Warning"));
+  }
+
+  private static String instanceOf(Map<?, ?> entry) {
+    return hostOf(entry.get("Node")) + "/" + text(entry.get("Service"), "ID");
+  }
+
+  /// Returns the host that a node stands for.
+  private static String hostOf(@Nullable Object node) {
+    return ApiEntries.isPublished(node)
+        ? text(at(node, "Meta"), PublishedNodes.META_KEY)
+        : text(node, "Node");
+  }
+
+  private static Map<String, String> queries(ConsulClient api) throws IOException {
+    var answers = new HashMap<String, String>();
+    Queries queries = Queries.read(api);
+    queries
+        .unsupported()
+        .forEach(
+            (id, reason) -> answers.put("query " + id, "one that is not supported: " + reason));
+    for (Map.Entry<String, QueryDefinition> each : queries.definitions().entrySet()) {
+      answers.put("query " + each.getKey(), JsonTrees.toText(each.getValue().toJson()));
+      if (each.getValue().template() == null) {
+        Object result = api.get("query/" + ConsulClient.encode(each.getKey()) + "/execute");
+        answers.put(
+            "result of the query " + each.getKey(),
+            objects(at(result, "Nodes")).stream()
+                .map(Comparison::instanceOf)
+                .distinct()
+                .sorted()
+                .toList()
+                .toString());
+      }
+    }
+    return answers;
+  }
+}

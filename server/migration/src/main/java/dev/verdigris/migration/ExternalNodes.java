@@ -1,0 +1,186 @@
+package dev.verdigris.migration;
+
+import static dev.verdigris.admin.JsonFields.at;
+import static dev.verdigris.admin.JsonFields.entries;
+import static dev.verdigris.admin.JsonFields.objects;
+import static dev.verdigris.admin.JsonFields.text;
+
+import dev.verdigris.consul.ConsulClient;
+import dev.verdigris.consul.ConsulException;
+import dev.verdigris.consul.PublishedNodes;
+import dev.verdigris.discovery.definition.DefinitionWriter;
+import dev.verdigris.discovery.definition.ExternalDefinition;
+import dev.verdigris.discovery.definition.InvalidDefinitionException;
+import dev.verdigris.discovery.definition.Json;
+import dev.verdigris.discovery.model.Check;
+import dev.verdigris.discovery.model.Node;
+import dev.verdigris.discovery.model.Service;
+import dev.verdigris.json.JsonTrees;
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The nodes of the catalog that have no agent, each with its services and checks.
+record ExternalNodes(Map<String, Entry> nodes, Map<String, String> unsupported) implements Dataset {
+  static final String KIND = "external node";
+
+  /// The parts of `catalog/register` requests, with services and checks by ID.
+  record Entry(
+      Map<String, Object> node,
+      SortedMap<String, Object> services,
+      SortedMap<String, Object> checks) {
+    String hash() {
+      return Dataset.hash(JsonTrees.toText(List.of(node, services, checks)));
+    }
+  }
+
+  static ExternalNodes read(ConsulClient api) throws IOException {
+    return read(api, Set.of());
+  }
+
+  /// @param hosts those that run Verdigris, whose stopped agents may have left a node in the catalog
+  static ExternalNodes read(ConsulClient api, Set<String> hosts) throws IOException {
+    var agents = new HashSet<String>();
+    objects(api.get("agent/members")).forEach(each -> agents.add(text(each, "Name")));
+    var checks = new HashMap<String, List<Map<?, ?>>>();
+    for (Map<?, ?> check : objects(api.get("health/state/any"))) {
+      checks.computeIfAbsent(text(check, "Node"), _ -> new ArrayList<>()).add(check);
+      if (text(check, "CheckID").equals(Check.LIVENESS_ID)) {
+        agents.add(text(check, "Node"));
+      }
+    }
+    var external = new ExternalNodes(new TreeMap<>(), new TreeMap<>());
+    for (Map<?, ?> node : objects(api.get("catalog/nodes"))) {
+      String name = text(node, "Node");
+      boolean isOrphan = hosts.contains(name) && PublishedNodes.isFromAgent(node);
+      if (!agents.contains(name) && !isOrphan && !ApiEntries.isPublished(node)) {
+        try {
+          Object services = at(api.get("catalog/node/" + ConsulClient.encode(name)), "Services");
+          external.nodes.put(name, entry(node, services, checks.getOrDefault(name, List.of())));
+        } catch (InvalidDefinitionException invalid) {
+          external.unsupported.put(name, String.valueOf(invalid.getMessage()));
+        }
+      }
+    }
+    return external;
+  }
+
+  private static Entry entry(Map<?, ?> node, @Nullable Object services, List<Map<?, ?>> checks)
+      throws InvalidDefinitionException {
+    var entry = new Entry(new TreeMap<>(), new TreeMap<>(), new TreeMap<>());
+    String name = text(node, "Node");
+    entry.node.put("Node", name);
+    entry.node.put("ID", text(node, "ID").isEmpty() ? Node.idOf(name) : text(node, "ID"));
+    entry.node.put("Address", text(node, "Address"));
+    entry.node.put("TaggedAddresses", ApiEntries.strings(node.get("TaggedAddresses")));
+    entry.node.put("NodeMeta", ApiEntries.nodeMeta(node));
+    for (Object json : entries(services).values()) {
+      Service service = ApiEntries.service(json);
+      entry.services.put(service.id(), DefinitionWriter.service(service));
+    }
+    for (Map<?, ?> json : checks) {
+      if (text(json, "Type").equals("session")) {
+        throw new InvalidDefinitionException(
+            "its check "
+                + text(json, "CheckID")
+                + " follows a session, so nothing would update it; use an HTTP, TCP or gRPC check");
+      }
+      Map<String, @Nullable Object> check = new TreeMap<>(entries(json));
+      check.keySet().retainAll(List.of("CheckID", "Name", "ServiceID", "Status", "Notes"));
+      check.put("Name", text(json, text(json, "Name").isEmpty() ? "CheckID" : "Name"));
+      Map<String, @Nullable Object> definition = entries(json.get("Definition"));
+      definition
+          .keySet()
+          .removeAll(
+              List.of(
+                  "OutputMaxSize",
+                  "TTL",
+                  "ScriptArgs",
+                  "DockerContainerID",
+                  "Shell",
+                  "AliasNode",
+                  "AliasService"));
+      String normalized = ExternalDefinition.normalize(JsonTrees.toText(definition));
+      check.put("Definition", normalized.isEmpty() ? Map.of() : Json.parse(normalized));
+      entry.checks.put(text(json, "CheckID"), check);
+    }
+    return entry;
+  }
+
+  @Override
+  public String kind() {
+    return KIND;
+  }
+
+  @Override
+  public Map<String, String> inConsul() {
+    var hashes = new HashMap<String, String>();
+    nodes.forEach((name, each) -> hashes.put(name, each.hash()));
+    return hashes;
+  }
+
+  @Override
+  public Map<String, String> readNode(LocalNode node) throws IOException {
+    return read(node.api()).inConsul();
+  }
+
+  @Override
+  public void apply(LocalNode node, ImportPlan plan, Outcomes outcomes) throws IOException {
+    for (String name : plan.deletes().keySet()) {
+      node.api().put("catalog/deregister", Map.of("Node", name));
+      outcomes.copied(name, null);
+    }
+    Map<String, Entry> present = plan.writes().isEmpty() ? Map.of() : read(node.api()).nodes;
+    for (String name : plan.writes().keySet()) {
+      Entry entry = Objects.requireNonNull(nodes.get(name));
+      try {
+        register(node.api(), entry);
+        removeOthers(node.api(), name, present.getOrDefault(name, entry), entry);
+        outcomes.copied(name, entry.hash());
+      } catch (ConsulException rejected) {
+        if (rejected.status() != HttpURLConnection.HTTP_BAD_REQUEST) {
+          throw rejected;
+        }
+        outcomes.conflicted(name, String.valueOf(rejected.getMessage()));
+      }
+    }
+  }
+
+  /// A service is registered together with its checks, because it would be passing without them.
+  private static void register(ConsulClient api, Entry entry) throws IOException {
+    for (String id : Stream.concat(Stream.of(""), entry.services.keySet().stream()).toList()) {
+      Map<String, @Nullable Object> request = entries(entry.node);
+      request.put("Service", entry.services.get(id));
+      request.put(
+          "Checks",
+          entry.checks.values().stream()
+              .filter(each -> text(each, "ServiceID").equals(id))
+              .toList());
+      api.put("catalog/register", request);
+    }
+  }
+
+  private static void removeOthers(ConsulClient api, String name, Entry present, Entry wanted)
+      throws IOException {
+    for (String id : present.services.keySet()) {
+      if (!wanted.services.containsKey(id)) {
+        api.put("catalog/deregister", Map.of("Node", name, "ServiceID", id));
+      }
+    }
+    for (String id : present.checks.keySet()) {
+      if (!wanted.checks.containsKey(id)) {
+        api.put("catalog/deregister", Map.of("Node", name, "CheckID", id));
+      }
+    }
+  }
+}

@@ -1,0 +1,26 @@
+package dev.verdigris.migration;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/// What `consul check` has found.
+record Findings(List<String> carried, List<String> decisions, List<Loss> losses) {
+  Findings() {
+    this(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+  }
+
+  void print(Report report) {
+    printWithoutLosses(report);
+    print(report, "In use, but not supported:", losses.stream().map(Loss::toString).toList());
+  }
+
+  void printWithoutLosses(Report report) {
+    print(report, "Carries over:", carried);
+    print(report, "Needs a decision:", decisions);
+  }
+
+  private static void print(Report report, String title, List<String> lines) {
+    report.line(title);
+    (lines.isEmpty() ? List.of("nothing") : lines).forEach(each -> report.line("  - " + each));
+  }
+}
