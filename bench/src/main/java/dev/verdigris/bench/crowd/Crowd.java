@@ -17,7 +17,6 @@ import dev.verdigris.protocol.Liveness;
 import dev.verdigris.protocol.MemberUpdate;
 import dev.verdigris.protocol.Message;
 import dev.verdigris.protocol.PersistedMember;
-import dev.verdigris.protocol.ProtocolVersion;
 import dev.verdigris.protocol.RumorId;
 import dev.verdigris.time.WallClock;
 import java.io.IOException;
@@ -150,11 +149,7 @@ final class Crowd implements AutoCloseable {
     return Objects.requireNonNull(byAddress.get(address));
   }
 
-  /// If the agent's release does not batch changes, the members stop doing so, like its real peers.
-  void setAgent(Identity identity, int protocolVersion) {
-    if (agent == null && protocolVersion < ProtocolVersion.BATCHES) {
-      members.forEach(Member::disableBatching);
-    }
+  void setAgent(Identity identity) {
     agent = identity;
     pruner.setAgent(identity.actor());
   }

@@ -16,6 +16,7 @@ import dev.verdigris.protocol.MemberUpdate;
 import dev.verdigris.protocol.Message;
 import dev.verdigris.protocol.Need;
 import dev.verdigris.protocol.PersistedMember;
+import dev.verdigris.protocol.ProtocolVersion;
 import dev.verdigris.protocol.SwimBody;
 import dev.verdigris.protocol.SyncId;
 import dev.verdigris.protocol.SyncMessage;
@@ -128,10 +129,6 @@ final class Member {
     handle(new Input.Committed(SharedStore.upTo(changeset.version()), List.of(changeset)));
   }
 
-  void disableBatching() {
-    node.reconfigure(CONFIG.withBatchDelay(Duration.ZERO));
-  }
-
   /// Registers a further passing instance, whose number is unique in the crowd.
   void register(int number) {
     String id = Rows.ADDED_SERVICE + number;
@@ -156,7 +153,7 @@ final class Member {
 
   void receiveFromAgent(Message message) {
     if (message instanceof Message.SwimPacket packet) {
-      crowd.setAgent(packet.sender(), packet.protocolVersion());
+      crowd.setAgent(packet.sender());
       recordContact(packet);
     }
     Message kept = message instanceof Message.Push push ? crowd.pruner.prune(push, actor) : message;
@@ -355,6 +352,13 @@ final class Member {
   void introduceTo(Identity agent, List<MemberUpdate> members) {
     link.send(
         new Message.SwimPacket(
-            node.self(), 0, agent.actor(), agent.address(), new SwimBody.Gossip(), members));
+            node.self(),
+            0,
+            agent.actor(),
+            agent.address(),
+            new SwimBody.Gossip(),
+            members,
+            List.of(),
+            ProtocolVersion.CURRENT));
   }
 }

@@ -9,7 +9,6 @@ import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Event;
 import dev.verdigris.protocol.Message;
 import dev.verdigris.protocol.Peer;
-import dev.verdigris.protocol.ProtocolVersion;
 import dev.verdigris.protocol.RelayInstruction;
 import dev.verdigris.protocol.RumorId;
 import dev.verdigris.protocol.TimerKey;
@@ -18,7 +17,6 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.IntPredicate;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -62,9 +60,6 @@ public final class Broadcast {
   /// Whether all copies of the latest local changeset wait for others.
   private boolean isLocalBatchOpen;
 
-  /// Relays do not batch for release 0.5.0, which would request each waiting rumor from other peers.
-  private BatchPolicy relayBatching = BatchPolicy.OFF;
-
   private @Nullable Moment mapBuiltAt;
   private List<Peer> peers = List.of();
   private ClusterMap map = ClusterMap.EMPTY;
@@ -105,14 +100,10 @@ public final class Broadcast {
   /// @param peers all active peers; returns the same list instance until any of them changes
   /// @param neighbors the peers with which connections are open in both directions
   /// @param zone this node's latency zone
-  /// @param supports whether nearly all peers have a [ProtocolVersion]
   public record Roster(
-      Supplier<List<Peer>> peers,
-      Supplier<List<Peer>> neighbors,
-      IntSupplier zone,
-      IntPredicate supports) {
+      Supplier<List<Peer>> peers, Supplier<List<Peer>> neighbors, IntSupplier zone) {
     public Roster(Supplier<List<Peer>> peers, IntSupplier zone) {
-      this(peers, peers, zone, _ -> true);
+      this(peers, peers, zone);
     }
   }
 
@@ -397,8 +388,6 @@ public final class Broadcast {
     TokenBucket bucket = budget(now);
     if (backlog.hasReady()) {
       refreshMap(now);
-      relayBatching =
-          roster.supports().test(ProtocolVersion.BATCHES) ? config.batching() : BatchPolicy.OFF;
     }
     while (backlog.hasReady() && bucket.hasTokens(now)) {
       BroadcastState state = backlog.takeReady();
@@ -501,10 +490,9 @@ public final class Broadcast {
 
   private void push(BroadcastState state, Peer peer, Message.Rumor rumor, Moment now) {
     state.covered.add(peer.actor());
+    boolean isWaiting = sendQueues.push(peer, rumor, state, config.batching(), now);
     if (state.changeset.actor().equals(self)) {
-      isLocalBatchOpen &= sendQueues.push(peer, rumor, state, config.batching(), now);
-    } else {
-      sendQueues.push(peer, rumor, state, relayBatching, now);
+      isLocalBatchOpen &= isWaiting;
     }
   }
 

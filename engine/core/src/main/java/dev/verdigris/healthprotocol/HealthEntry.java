@@ -14,13 +14,13 @@ public sealed interface HealthEntry {
   /// The most UTF-8 bytes of an output that are announced.
   int OUTPUT_BYTES_MAX = 512;
 
-  /// The most bytes that the wire format puts in front of an ID.
-  int ID_PREFIX_BYTES_MAX = 48;
+  /// The most UTF-8 bytes of an instance ID, and of an ID and the output that [#truncate] leaves.
+  /// Peers reject a longer instance ID.
+  int ID_BYTES_MAX = 912;
 
   /// Returns whether an entry can carry an ID. Only a forged row has a longer one.
   static boolean canCarry(String id) {
-    int bytesMax = TEXT_BYTES_MAX - ID_PREFIX_BYTES_MAX;
-    return id.length() <= bytesMax / 3 || utf8Length(id) <= bytesMax;
+    return id.length() <= ID_BYTES_MAX / 3 || utf8Length(id) <= ID_BYTES_MAX;
   }
 
   /// The node supervises its instances under this membership generation, or has left.
@@ -120,8 +120,7 @@ public sealed interface HealthEntry {
   /// Returns as much of a check's output or a maintenance's reason as is announced with an ID.
   static String truncate(String output, String id) {
     byte[] text = output.getBytes(StandardCharsets.UTF_8);
-    int end =
-        Math.clamp(TEXT_BYTES_MAX - ID_PREFIX_BYTES_MAX - utf8Length(id), 0, OUTPUT_BYTES_MAX);
+    int end = Math.clamp(ID_BYTES_MAX - utf8Length(id), 0, OUTPUT_BYTES_MAX);
     if (text.length <= end) {
       return output;
     }
@@ -133,14 +132,13 @@ public sealed interface HealthEntry {
 
   /// Returns an upper bound of the entry's encoded size, with its sequence number.
   default int sizeBytes() {
-    int prefixed = 28 + ID_PREFIX_BYTES_MAX;
     return switch (this) {
       case Presence _, BrokenLink _ -> 20;
       case CheckResult result -> 28 + utf8Length(result.checkId) + utf8Length(result.output);
-      case Maintenance each -> prefixed + utf8Length(each.instance) + utf8Length(each.reason);
-      case Registration each -> prefixed + utf8Length(each.instance);
-      case DeregistrationRequest each -> prefixed + 16 + utf8Length(each.instance);
-      case Restart each -> prefixed + utf8Length(each.instance);
+      case Maintenance each -> 28 + utf8Length(each.instance) + utf8Length(each.reason);
+      case Registration each -> 28 + utf8Length(each.instance);
+      case DeregistrationRequest each -> 50 + utf8Length(each.instance);
+      case Restart each -> 28 + utf8Length(each.instance);
       case Unchecked unchecked -> 16 + utf8Length(unchecked.instance);
       case Observation observation -> 43 + utf8Length(observation.instance);
       case Unknown unknown -> 16 + unknown.subject.length() + unknown.fields.length();

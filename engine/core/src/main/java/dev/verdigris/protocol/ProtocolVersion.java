@@ -6,16 +6,10 @@ public final class ProtocolVersion {
   /// Releases up to 0.4.0 state no version.
   public static final int UNSTATED = 0;
 
-  /// The node follows [RelayInstruction.Share].
-  public static final int SHARES = 1;
+  /// The version of release 0.6.0. A member with a lower one cannot share a cluster with this node.
+  public static final int OLDEST_SUPPORTED = 3;
 
-  /// The node serves a [ProgressBody.IndirectAckRequest].
-  public static final int INDIRECT_ACKS = 2;
-
-  /// The node does not request a rumor that may be waiting for a batch.
-  public static final int BATCHES = 3;
-
-  public static final int CURRENT = BATCHES;
+  public static final int CURRENT = 3;
 
   /// The version travels in one byte.
   public static final int MAX = 255;

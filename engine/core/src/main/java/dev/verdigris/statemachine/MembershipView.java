@@ -5,7 +5,6 @@ import dev.verdigris.model.NodeAddress;
 import dev.verdigris.position.ClusterView;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.Peer;
-import dev.verdigris.protocol.ProtocolVersion;
 import dev.verdigris.removal.RemovalTracker;
 import dev.verdigris.swim.MemberView;
 import dev.verdigris.swim.Swim;
@@ -27,9 +26,7 @@ record MembershipView(Swim swim, RemovalTracker removals, CatchUpTracker catchUp
 
   @Override
   public List<Peer> ackRelays() {
-    return swim.doNeighborsSupport(ProtocolVersion.INDIRECT_ACKS)
-        ? swim.neighbors().stream().filter(neighbor -> !neighbor.suspected()).toList()
-        : List.of();
+    return swim.neighbors().stream().filter(neighbor -> !neighbor.suspected()).toList();
   }
 
   @Override

@@ -84,7 +84,6 @@ public final class NodeStateMachine {
   private final Bootstrap bootstrap;
   private final MembershipView membership;
   private final PositionWaits waits;
-  private final OutdatedMembers outdatedMembers;
   private final ReachabilityTracker reachability = new ReachabilityTracker();
   private final MemberPersistence memberPersistence;
   private final List<PersistedMember> persistedMembers;
@@ -126,8 +125,7 @@ public final class NodeStateMachine {
             config.broadcast(),
             self.actor(),
             self.cluster(),
-            new Broadcast.Roster(
-                swim::peers, swim::neighbors, swim::zone, swim::doNeighborsSupport),
+            new Broadcast.Roster(swim::peers, swim::neighbors, swim::zone),
             random);
     batching = config.broadcast().batching();
     intake = new Intake(config.intake(), self.actor(), this.versionVector);
@@ -164,7 +162,6 @@ public final class NodeStateMachine {
             shared.gate(),
             clock);
     membership = new MembershipView(swim, shared.removals(), catchUp);
-    outdatedMembers = new OutdatedMembers(membership);
     waits = new PositionWaits(membership, this.versionVector, provisional, forks);
     bootstrap = new Bootstrap(this.persistedMembers, random);
     memberPersistence = new MemberPersistence(this.persistedMembers);
@@ -259,7 +256,6 @@ public final class NodeStateMachine {
         if (first.cluster().equals(swim.self().cluster())) {
           clocks.observePeer(first.from(), first.clock(), out);
           sendNotices(id, first, now, out);
-          outdatedMembers.onSyncAccepted(first);
           forks.sendEpochs(id, syncServer.comparesGroups(first) ? null : first.epochDigest(), out);
         }
         syncServer.onAccepted(id, first, snapshotBytes, now, out);
@@ -650,9 +646,9 @@ public final class NodeStateMachine {
     return swim.members();
   }
 
-  /// Returns the live members that are known to run a release before 0.5.0.
+  /// See [Swim#outdatedMembers].
   public List<Identity> outdatedMembers() {
-    return outdatedMembers.live();
+    return swim.outdatedMembers();
   }
 
   /// Returns the [#members] without those that an operator has removed, unless they have returned.

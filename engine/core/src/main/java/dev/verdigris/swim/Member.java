@@ -74,9 +74,9 @@ final class Member {
   /// Maintained by [Neighbors], which updates it lazily.
   boolean isNeighbor;
 
-  /// The [dev.verdigris.protocol.ProtocolVersion] in the member's latest packet; null if its current
-  /// generation has sent this node none.
-  @Nullable Integer protocolVersion;
+  /// Whether the latest packet of the member's current generation had an unsupported
+  /// [dev.verdigris.protocol.ProtocolVersion].
+  boolean runsOutdatedRelease;
 
   /// The round-trip time to the member's zone, if that stands in for its own.
   private @Nullable Duration zoneDistance;
@@ -260,7 +260,7 @@ final class Member {
       zoneDistance = null;
     }
     if (!sameGeneration) {
-      protocolVersion = null;
+      runsOutdatedRelease = false;
     }
     if (!isSameSuspicion(state, update)) {
       accusedAt = null;

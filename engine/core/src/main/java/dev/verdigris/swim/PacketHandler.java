@@ -7,6 +7,7 @@ import dev.verdigris.protocol.Liveness;
 import dev.verdigris.protocol.LocalityUpdate;
 import dev.verdigris.protocol.MemberUpdate;
 import dev.verdigris.protocol.Message.SwimPacket;
+import dev.verdigris.protocol.ProtocolVersion;
 import dev.verdigris.protocol.SwimBody;
 import dev.verdigris.time.Moment;
 import java.util.List;
@@ -101,7 +102,7 @@ final class PacketHandler {
     if (member == null || member.isActive() && member.identity().equals(packet.sender())) {
       if (member != null) {
         members.markContactedDirectly(member);
-        member.protocolVersion = packet.protocolVersion();
+        member.runsOutdatedRelease = packet.protocolVersion() < ProtocolVersion.OLDEST_SUPPORTED;
       }
       boolean changed = applyUpdatesAboutOthers(packet.updates(), now, out);
       for (LocalityUpdate update : packet.localityUpdates()) {

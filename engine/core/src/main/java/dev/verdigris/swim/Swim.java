@@ -18,6 +18,7 @@ import dev.verdigris.protocol.TimerKey;
 import dev.verdigris.time.HybridClock;
 import dev.verdigris.time.Moment;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.TreeSet;
@@ -290,17 +291,14 @@ public final class Swim {
     return members.neighbors().all().stream().map(Member::toPeer).toList();
   }
 
-  /// Returns whether every neighbor that has sent a packet has at least this
-  /// [dev.verdigris.protocol.ProtocolVersion]. The neighbors are a random sample, so nearly all members
-  /// then have that version.
-  public boolean doNeighborsSupport(int protocolVersion) {
-    for (Member member : members.neighbors().all()) {
-      Integer stated = member.protocolVersion;
-      if (stated != null && stated < protocolVersion) {
-        return false;
-      }
-    }
-    return true;
+  /// Returns the active members whose packets show that their release is too old to share a cluster
+  /// with this one.
+  public List<Identity> outdatedMembers() {
+    return members.active().stream()
+        .filter(member -> member.runsOutdatedRelease)
+        .sorted(Comparator.comparing(Member::actor))
+        .map(Member::identity)
+        .toList();
   }
 
   /// Returns the number of [#peers].

@@ -171,7 +171,7 @@ public final class HealthCodec {
       }
       previous = sequence;
       int outer = in.enterSection("entry");
-      entries.add(new Numbered(sequence, Release040Entries.read(in.u8("entry kind"), in)));
+      entries.add(new Numbered(sequence, HealthEntryCodec.read(in.u8("entry kind"), in)));
       in.leaveSection(outer);
     }
     return new Delta(head, after, through, entries);

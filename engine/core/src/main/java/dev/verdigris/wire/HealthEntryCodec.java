@@ -25,7 +25,7 @@ final class HealthEntryCodec {
   private static final int PRESENCE = 1;
   private static final int CHECK_RESULT = 2;
   private static final int UNCHECKED = 3;
-  // Kind 4 is the observation of release 0.4.0.
+  // Kind 4 is retired.
   private static final int MAINTENANCE = 5;
   private static final int REGISTRATION = 6;
   private static final int RESTART = 7;
@@ -174,7 +174,8 @@ final class HealthEntryCodec {
     return in.u8("flag") != 0;
   }
 
-  static <T> T readConstant(WireReader in, List<T> constants) throws MalformedMessageException {
+  private static <T> T readConstant(WireReader in, List<T> constants)
+      throws MalformedMessageException {
     int number = in.u8("state");
     if (number >= constants.size()) {
       throw new MalformedMessageException("state", number);
@@ -182,7 +183,7 @@ final class HealthEntryCodec {
     return constants.get(number);
   }
 
-  static String readText(WireReader in) throws MalformedMessageException {
+  private static String readText(WireReader in) throws MalformedMessageException {
     return in.text(HealthEntry.TEXT_BYTES_MAX, "text");
   }
 }

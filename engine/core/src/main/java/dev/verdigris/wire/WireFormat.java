@@ -103,7 +103,7 @@ public final class WireFormat {
   static final int SYNC_REQUEST = 20;
   static final int SYNC_CHANGES = 21;
   static final int SYNC_REQUEST_DONE = 22;
-  // Release 0.5.0 may send type 23, which this release ignores.
+  // Kind 23 is retired.
   static final int SYNC_WANT_SNAPSHOT = 24;
   static final int SYNC_SNAPSHOT_PART = 25;
   static final int SYNC_SNAPSHOT_DONE = 26;

@@ -360,7 +360,7 @@ class PlumtreeTest {
   }
 
   private Broadcast broadcastWithOnlyNeighbor(Peer neighbor) {
-    var roster = new Broadcast.Roster(() -> peers, () -> List.of(neighbor), () -> 1, _ -> true);
+    var roster = new Broadcast.Roster(() -> peers, () -> List.of(neighbor), () -> 1);
     return new Broadcast(
         BroadcastConfig.DEFAULT, SELF, ClusterId.DEFAULT, roster, new SplittableRandom(1));
   }

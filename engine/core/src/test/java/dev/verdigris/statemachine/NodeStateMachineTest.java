@@ -5,21 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.verdigris.broadcast.BroadcastConfig;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.ClusterId;
-import dev.verdigris.model.Timestamp;
 import dev.verdigris.protocol.Effect;
-import dev.verdigris.protocol.EpochDigest;
 import dev.verdigris.protocol.Event;
-import dev.verdigris.protocol.GcDigest;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.Input;
 import dev.verdigris.protocol.Liveness;
 import dev.verdigris.protocol.MemberUpdate;
 import dev.verdigris.protocol.Message;
+import dev.verdigris.protocol.ProtocolVersion;
 import dev.verdigris.protocol.RelayInstruction;
 import dev.verdigris.protocol.SwimBody;
 import dev.verdigris.protocol.SyncEnd;
 import dev.verdigris.protocol.SyncId;
-import dev.verdigris.protocol.SyncMessage;
 import dev.verdigris.protocol.WaitGoal;
 import dev.verdigris.statemachine.TestCluster.Host;
 import java.time.Duration;
@@ -93,7 +90,7 @@ class NodeStateMachineTest {
     assertThat(peer.rumorsReceived).isOne();
   }
 
-  /// The codec omits all that follows a missing digest, so the peer would see an old release.
+  /// The codec omits all that follows a missing digest, so the peer would not send its GC horizon.
   @Test
   void syncForAConsistentReadHasAnEpochDigest() {
     TestCluster cluster = joined(3, 1);
@@ -114,28 +111,26 @@ class NodeStateMachineTest {
                 each instanceof Effect.OpenSync(_, _, var start) && start.epochDigest() != null);
   }
 
-  @Test
-  void memberThatSyncsLikeAReleaseBefore050IsOutdatedUntilItRestarts() {
+  @ParameterizedTest
+  @ValueSource(ints = {ProtocolVersion.UNSTATED, 1})
+  void memberWithProtocolVersionBeforeRelease060IsOutdatedUntilItRestarts(int version) {
     TestCluster cluster = joined(3, 1);
     cluster.run(Duration.ofSeconds(20));
     Host observer = cluster.hosts.get(0);
     Host old = cluster.hosts.get(1);
     assertThat(observer.node().outdatedMembers()).isEmpty();
 
-    var start = new SyncMessage.Start(old.actor, ClusterId.DEFAULT, Timestamp.ZERO, 0);
-    observer.feed(new Input.SyncAccepted(new SyncId(SyncId.Role.SERVER, 1_000), start));
-    assertThat(observer.node().outdatedMembers()).as("0.5.0 also sends this").isEmpty();
     observer.feed(
-        new Input.SyncAccepted(
-            new SyncId(SyncId.Role.SERVER, 1_001),
-            new SyncMessage.Start(
-                old.actor,
-                ClusterId.DEFAULT,
-                Timestamp.ZERO,
+        new Input.Received(
+            new Message.SwimPacket(
+                old.node().self(),
                 0,
-                new EpochDigest(0, 0),
-                1,
-                new GcDigest(false, 0))));
+                observer.actor,
+                observer.node().self().address(),
+                new SwimBody.Gossip(),
+                List.of(),
+                List.of(),
+                version)));
     assertThat(observer.node().outdatedMembers()).containsExactly(old.node().self());
 
     old.crash();

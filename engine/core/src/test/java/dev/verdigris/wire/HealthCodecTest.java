@@ -97,51 +97,38 @@ class HealthCodecTest {
     }
   }
 
-  /// Each entry with its own kind, and in the form that release 0.4.0 writes and reads.
   static Stream<Arguments> entries() {
     String ofTwo = "12" + TWO_HEX + "0177";
     return Stream.of(
         Arguments.of(
             new HealthEntry.Maintenance("", true, 5, "why"),
-            "05" + "00" + "01" + "0a" + text("why"),
-            "02" + text("_node_maintenance") + "02" + "0a" + text("why")),
+            "05" + "00" + "01" + "0a" + text("why")),
         Arguments.of(
-            new HealthEntry.Maintenance("w", false, 5, ""),
-            "05" + "0177" + "00" + "0a" + "00",
-            "02" + text("_service_maintenance:w") + "00" + "0a" + "00"),
+            new HealthEntry.Maintenance("w", false, 5, ""), "05" + "0177" + "00" + "0a" + "00"),
         Arguments.of(
-            new HealthEntry.Registration("w", false, 0),
-            "06" + "0177" + "00" + "0000000000000000",
-            "02" + text("_deregistration\nw") + "02" + "00" + "00"),
+            new HealthEntry.Registration("w", false, 0), "06" + "0177" + "00" + "0000000000000000"),
         Arguments.of(
             new HealthEntry.Registration("w", true, Long.MIN_VALUE),
-            "06" + "0177" + "01" + "8000000000000000",
-            "02" + text("_deregistration\nw") + "00" + "ffffffffffffffffff01" + "00"),
-        Arguments.of(
-            new HealthEntry.Restart("w", 30_000),
-            "07" + "0177" + "e0d403",
-            "02" + text("_restart\nw") + "00" + "e0d403" + "00"),
+            "06" + "0177" + "01" + "8000000000000000"),
+        Arguments.of(new HealthEntry.Restart("w", 30_000), "07" + "0177" + "e0d403"),
         Arguments.of(
             new HealthEntry.DeregistrationRequest(TWO, "w", -1, 5),
-            "08" + ofTwo + "ffffffffffffffff" + "0a",
-            "02" + text("_request\n" + TWO.toUuidString() + "w") + "000a" + text("f".repeat(16))),
-        observation(Finding.WITHDRAWN, "00", "000c"),
-        observation(Finding.OPEN, "01", "010c"),
-        observation(Finding.PASSING, "02", "010c01"),
-        observation(Finding.FAILING, "03", "000c01"),
-        observation(Finding.EXPIRED, "04", "020c01"),
-        observation(Finding.UNREACHABLE, "05", "020c"),
-        observation(Finding.LOST, "06", "030c"),
-        Arguments.of(new HealthEntry.BrokenLink(), "0a00", "0a00"),
-        Arguments.of(
-            new HealthEntry.Unknown(200, "w\u00ff", "\0\u0080"), "c80277ff0080", "c80277ff0080"));
+            "08" + ofTwo + "ffffffffffffffff" + "0a"),
+        observation(Finding.WITHDRAWN, "00"),
+        observation(Finding.OPEN, "01"),
+        observation(Finding.PASSING, "02"),
+        observation(Finding.FAILING, "03"),
+        observation(Finding.EXPIRED, "04"),
+        observation(Finding.UNREACHABLE, "05"),
+        observation(Finding.LOST, "06"),
+        Arguments.of(new HealthEntry.BrokenLink(), "0a00"),
+        Arguments.of(new HealthEntry.Unknown(200, "w\u00ff", "\0\u0080"), "c80277ff0080"));
   }
 
-  private static Arguments observation(Finding finding, String number, String endIn040) {
+  private static Arguments observation(Finding finding, String number) {
     return Arguments.of(
         new HealthEntry.Observation(TWO, "w", finding, 6),
-        "09" + "12" + TWO_HEX + "0177" + number + "0c",
-        "04" + TWO_HEX + "0177" + endIn040);
+        "09" + "12" + TWO_HEX + "0177" + number + "0c");
   }
 
   private static String text(String ascii) {
@@ -156,20 +143,31 @@ class HealthCodecTest {
     HealthEntryCodec.write(out, entry);
 
     assertThat(HexFormat.of().formatHex(out.toBytes())).isEqualTo(hex);
+    assertThat(HealthCodec.encode(packetOf(entry))).isEqualTo(datagramOf(hex));
     assertThat(HealthCodec.decode(datagramOf(hex))).isEqualTo(packetOf(entry));
   }
 
-  @ParameterizedTest
-  @MethodSource("entries")
-  void entryIsSentInItsOwnFormAndFitsWhenRelease050RelaysIt(
-      HealthEntry entry, String ownForm, String hex) throws Exception {
-    byte[] encoded = HealthCodec.encode(packetOf(entry));
+  static Stream<HealthEntry> largestEntries() {
+    String id = "w".repeat(HealthEntry.ID_BYTES_MAX);
+    String half = "w".repeat(HealthEntry.ID_BYTES_MAX / 2);
+    return Stream.of(
+        new HealthEntry.Maintenance(half, true, Long.MIN_VALUE, half),
+        new HealthEntry.Registration(id, true, -1),
+        new HealthEntry.Restart(id, Long.MIN_VALUE),
+        new HealthEntry.DeregistrationRequest(TWO, id, -1, Long.MIN_VALUE),
+        new HealthEntry.Observation(TWO, id, Finding.LOST, Long.MIN_VALUE));
+  }
 
-    assertThat(encoded).isEqualTo(datagramOf(ownForm));
-    assertThat(HealthCodec.decode(datagramOf(hex))).isEqualTo(packetOf(entry));
-    int emptyBytes = HealthCodec.encode(packetOf()).length;
-    assertThat(encoded.length - emptyBytes).isLessThanOrEqualTo(entry.sizeBytes());
-    assertThat(datagramOf(hex).length - emptyBytes).isLessThanOrEqualTo(entry.sizeBytes());
+  @ParameterizedTest
+  @MethodSource("largestEntries")
+  void sizeOfAnEntryCoversItsEncodingWithTheLargestSequenceNumber(HealthEntry entry) {
+    var out = new WireWriter(64, WireFormat.DATAGRAM_BYTES_MAX);
+    out.counter(WireFormat.COUNTER_MAX, "sequence number");
+    int section = out.beginSection();
+    HealthEntryCodec.write(out, entry);
+    out.endSection(section);
+
+    assertThat(out.toBytes().length).isLessThanOrEqualTo(entry.sizeBytes());
   }
 
   @Test
@@ -192,9 +190,10 @@ class HealthCodecTest {
   }
 
   @Test
-  void instanceIdThatLeavesNoSpaceForAReservedPrefixIsMalformed() {
+  void instanceIdAboveTheLimitIsMalformed() {
     var out = new WireWriter(64, WireFormat.DATAGRAM_BYTES_MAX);
-    HealthEntryCodec.write(out, new HealthEntry.Restart("w".repeat(HealthEntry.TEXT_BYTES_MAX), 0));
+    HealthEntryCodec.write(
+        out, new HealthEntry.Restart("w".repeat(HealthEntry.ID_BYTES_MAX + 1), 0));
 
     assertThatThrownBy(
             () -> HealthCodec.decode(datagramOf(HexFormat.of().formatHex(out.toBytes()))))
