@@ -6,10 +6,15 @@ from collections.abc import Mapping
 from harness.launchers import REPOSITORY
 
 
+def examples(page: str, language: str) -> list[str]:
+    """Returns the fenced blocks of a page below docs/."""
+    text = (REPOSITORY / "docs" / page).read_text()
+    return re.findall(rf"(?ms)^```{language}\n(.*?)^```$", text)
+
+
 def example(page: str, language: str, replacements: Mapping[str, object], index: int = 0) -> str:
     """Returns a fenced block of a page below docs/, with each key replaced by its value."""
-    text = (REPOSITORY / "docs" / page).read_text()
-    block: str = re.findall(rf"(?ms)^```{language}\n(.*?)^```$", text)[index]
+    block = examples(page, language)[index]
     if not replacements:
         return block
     for old in replacements:

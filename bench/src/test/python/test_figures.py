@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from figures import chart, pages, runs, selection
-from figures.tables import Comparison, summary
+from figures.tables import Comparison, comparison_table, summary
 
 
 def test_summary_has_two_digits_and_the_range() -> None:
@@ -27,6 +27,14 @@ def test_overlapping_ranges_have_no_winner() -> None:
     rounds = {"a": [307.0, 313.0, 467.0], "b": [379.0, 428.0, 433.0]}
     assert Comparison("time", rounds).winner() is None
     assert Comparison("rate", rounds, is_higher_better=True).winner() is None
+
+
+def test_rows_with_different_products_share_a_table() -> None:
+    rows = [Comparison("x", {"a": [1.0], "b": [1.0]}), Comparison("y", {"a": [2.0], "c": [1.0]})]
+    assert comparison_table(rows, missing="").splitlines()[2:] == [
+        "| x | 1 | 1 |  |",
+        "| y | 2 |  | **1** |",
+    ]
 
 
 def test_panels_with_one_unit_share_their_scale() -> None:

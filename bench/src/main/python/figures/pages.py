@@ -23,10 +23,11 @@ def render(stored: dict[str, Report]) -> dict[Path, str]:
     headline = [
         replace(accuracy["total"], title="Wrong DNS answers under faults, instance-seconds"),
         replace(accuracy["starts"], title="Of those, in the restart tests"),
-        *discovery,
+        *selection.headline([*discovery, *corrosion]),
     ]
     parts = {
-        "headline": comparison_table(headline) + origin([*faults, stored["discovery"]]),
+        "headline": comparison_table(headline, missing="")
+        + origin([*faults, stored["discovery"], stored["corrosion"]]),
         "accuracy": comparison_table(list(accuracy.values()), "Wrong answers, instance-seconds")
         + origin(faults)
         + f" Runs: {len(faults)}.",

@@ -27,6 +27,17 @@ DATABASE = {
     "process start to first response": "Restart to the first response, s",
     "resident memory of a node, under load": "Memory per node under load, MiB",
 }
+# The README's rows: against each product, some that Verdigris wins and some that it loses.
+HEADLINE = [
+    DISCOVERY["DNS queries, per s"],
+    DISCOVERY["Cold status change to watcher, p50, ms"],
+    DISCOVERY["% of a core"],
+    DISCOVERY["Idle agent, resident MiB"],
+    DATABASE["single-row writes, 16 clients"],
+    DATABASE["write to event at another node, p50, 50 writes/s"],
+    DATABASE["CPU time of all nodes per write, 50 writes/s"],
+    DATABASE["resident memory of a node, under load"],
+]
 ROUTING = {
     "first rows, s": "First rows of the routing table, s",
     "a third of the hosts fail, s": "A third of the hosts fail, until the last event, s",
@@ -91,6 +102,11 @@ def database(report: Report) -> list[Comparison]:
         for result in report["results"]
         if result["name"] == name
     ]
+
+
+def headline(rows: list[Comparison]) -> list[Comparison]:
+    by_title = {row.title: row for row in rows}
+    return [by_title[title] for title in HEADLINE]
 
 
 def label(product: dict[str, str]) -> str:

@@ -28,8 +28,6 @@ class Comparison:
         return higher if self.is_higher_better else lower
 
     def cell(self, product: str) -> str:
-        if product not in self.rounds:
-            return "not measured"
         text = summary(self.rounds[product])
         return f"**{text}**" if product == self.winner() else text
 
@@ -51,6 +49,12 @@ def table(heading: list[str], rows: Iterable[list[str]]) -> str:
     return "\n".join(lines)
 
 
-def comparison_table(rows: list[Comparison], heading: str = "") -> str:
+def comparison_table(
+    rows: list[Comparison], heading: str = "", missing: str = "not measured"
+) -> str:
     products = list(dict.fromkeys(name for row in rows for name in row.rounds))
-    return table([heading, *products], ([row.title, *map(row.cell, products)] for row in rows))
+
+    def cells(row: Comparison) -> list[str]:
+        return [row.cell(name) if name in row.rounds else missing for name in products]
+
+    return table([heading, *products], ([row.title, *cells(row)] for row in rows))

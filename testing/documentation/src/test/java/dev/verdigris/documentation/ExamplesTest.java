@@ -16,10 +16,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Runs the scripts in `examples` and the README's example on real nodes.
+/// Runs the scripts in `examples` and the quick start's HTTP example on real nodes.
 @Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("long")
 class ExamplesTest {
+  static final Path QUICK_START = Path.of("docs/getting-started/quick-start.md");
+
   private final List<Process> processes = new ArrayList<>();
 
   @TempDir private Path directory;
@@ -51,10 +53,10 @@ class ExamplesTest {
   }
 
   @Test
-  void readmeSubscriptionReceivesTheRowWrittenOnTheOtherNode()
+  void quickStartSubscriptionReceivesTheRowWrittenOnTheOtherNode()
       throws IOException, InterruptedException {
     List<String> blocks =
-        ShellBlock.parse(Path.of("README.md")).stream()
+        ShellBlock.parse(QUICK_START).stream()
             .filter(block -> block.kind() == ShellBlock.Kind.EXAMPLE)
             .map(ShellBlock::commands)
             .toList();
@@ -68,7 +70,7 @@ class ExamplesTest {
     assertThat(start(blocks.get(2).replace("127.0.0.1:8080", nodeA)).waitFor()).isZero();
 
     String event = "{\"change\"" + readLineAfter(events, "{\"change\"");
-    assertThat(Files.readAllLines(Repository.ROOT.resolve("README.md"))).contains(event);
+    assertThat(Files.readAllLines(Repository.ROOT.resolve(QUICK_START))).contains(event);
   }
 
   /// Starts shell commands in the repository root. Nodes that they start use free ports.

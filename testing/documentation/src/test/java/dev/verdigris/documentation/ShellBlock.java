@@ -24,7 +24,7 @@ record ShellBlock(Path page, int line, Kind kind, String commands) {
     STARTS_NODE("node"),
     /// Runs until it is interrupted.
     ENDLESS("endless"),
-    /// Part of the README's example, which [ExamplesTest] runs.
+    /// Part of the quick start's HTTP example, which [ExamplesTest] runs.
     EXAMPLE("example"),
     /// Modifies a host as root. `build/packaging/try` runs it in a disposable system.
     HOST("host"),

@@ -81,7 +81,9 @@ class ShellBlocksTest {
       } else if (block.kind() == ShellBlock.Kind.MAVEN) {
         assertThat(page).as("the page that clients/java/try reads").isEqualTo("java-client");
       } else if (block.kind() == ShellBlock.Kind.EXAMPLE) {
-        assertThat(block.page()).as("the page that ExamplesTest reads").hasToString("README.md");
+        assertThat(block.page())
+            .as("the page that ExamplesTest reads")
+            .isEqualTo(ExamplesTest.QUICK_START);
       }
     }
   }
