@@ -73,6 +73,9 @@ public final class InitCommand implements Callable<Integer> {
         "Once the node runs, `"
             + setup.program()
             + " console` opens the web console. Sign in with that token.");
+    if (lost == null && host.regional == null && !host.isFromConsul) {
+      reportFirstSteps(setup);
+    }
     setup.report(
         (lost == null ? "Created a" : "Recovered the")
             + " cluster with the node "
@@ -97,5 +100,16 @@ public final class InitCommand implements Callable<Integer> {
     out.flush();
     setup.start(true, () -> {});
     return ExitCode.OK;
+  }
+
+  /// Reports the two ways in which the new cluster is stricter than a development cluster.
+  private static void reportFirstSteps(HostSetup setup) {
+    setup.report(
+        "The HTTP and Consul APIs require a token. `verdigris user add NAME --role read` prints"
+            + " one that works on all hosts.");
+    setup.report(
+        "To replicate a table, define it in a file in "
+            + setup.layout().schema()
+            + " on every host. By default, a CREATE TABLE statement affects only one node.");
   }
 }

@@ -67,6 +67,12 @@ class JoinCommandTest {
   }
 
   @Test
+  void initExplainsHowToGetATokenAndAReplicatedTable() {
+    assertThat(execute("a", 0, "init", "--no-start", "--advertise", "127.0.0.1:1").err())
+        .contains("verdigris user add", config("a").resolveSibling("schema") + " on every host");
+  }
+
+  @Test
   void initEnablesBackupsThatAnAppendedSectionRedirects() throws Exception {
     assertThat(execute("a", 0, "init", "--no-start", "--advertise", "127.0.0.1:1").err())
         .contains("7 daily backups", "[backup.s3]");

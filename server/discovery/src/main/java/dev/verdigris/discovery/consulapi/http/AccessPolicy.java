@@ -158,7 +158,8 @@ public final class AccessPolicy {
     }
     if (user == null) {
       identities.guard().rejectToken(Protocol.CONSUL, client.address(), "");
-      throw denied("send a user's token in the header X-Consul-Token");
+      throw denied(
+          "send a user's token in the header X-Consul-Token; `verdigris user add` creates one");
     }
     if (anonymous == AnonymousAccess.AUTO && isPublicName(client.host())) {
       throw denied(

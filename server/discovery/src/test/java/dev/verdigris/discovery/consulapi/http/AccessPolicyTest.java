@@ -67,7 +67,7 @@ class AccessPolicyTest {
     var client = new AccessPolicy.Client(InetAddress.getLoopbackAddress(), "", "localhost", false);
 
     assertThatThrownBy(() -> access.authorize(client, Route.get("kv/", _ -> Response.OK)))
-        .hasMessageContaining("send a user's token");
+        .hasMessageContainingAll("send a user's token", "verdigris user add");
   }
 
   private static void authorize(Grants grants, String path, Permission permission) {
