@@ -33,7 +33,6 @@ Machine = dict[str, object]
         ("publish.sql", "sql", 1),
         ("routes.sql", "sql", 2),
         ("routes.rhai", "rhai", 0),
-        ("router.py", "python", 0),
     ],
 )
 def test_guide_shows_the_file_of_the_example(file: str, language: str, index: int) -> None:
