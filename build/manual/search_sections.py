@@ -37,10 +37,19 @@ def write_sections(app: Sphinx, error: Exception | None) -> None:
 def split(app: Sphinx, page: str) -> Iterator[Section]:
     for section in app.env.get_doctree(page).findall(nodes.section):
         heading, *body = section.children
-        parts = [each.astext() for each in body if not isinstance(each, nodes.section | nodes.raw)]
+        parts = [visible_text(each) for each in body if not isinstance(each, nodes.section)]
         yield Section(
             url=f"{app.builder.get_target_uri(page)}#{section['ids'][0]}",
             page=app.env.titles[page].astext(),
             heading=heading.astext(),
             text=" ".join(" ".join(parts).split()),
         )
+
+
+def visible_text(node: nodes.Node) -> str:
+    """Leaves out HTML, such as the comment before a shell block, at any depth."""
+    if isinstance(node, nodes.raw):
+        return ""
+    if isinstance(node, nodes.Element):
+        return node.child_text_separator.join(map(visible_text, node.children))
+    return node.astext()

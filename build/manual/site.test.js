@@ -35,7 +35,7 @@ pageTest("a search from the sidebar leads to the section", "docs/guides/dns.html
   assert.match(await page.textContent(":target > h2"), /^Remove a node/);
 });
 
-pageTest("tasks, ports, options, keys and problems are among the first results", "search.html", async (page) => {
+pageTest("tasks, ports, options, keys and problems are among the first three results", "search.html", async (page) => {
   for (const [query, expected] of [
     ["how do I remove a node", "operations/cluster.html#remove-a-node"],
     ["8787", "operations/production.html#ports-and-firewall-rules"],
@@ -43,10 +43,14 @@ pageTest("tasks, ports, options, keys and problems are among the first results",
     ["perf.apply_queue_timeout", "reference/configuration.html#perf"],
     ["inbound_blocked", "operations/monitoring.html#problems"],
     ["rollback upgrade", "operations/upgrade.html#downgrade-a-node"],
+    ["restore deleted key", "guides/kv.html#recover-deleted-keys"],
+    ["dead host rows", "guides/routing.html#delete-the-rows-of-hosts-that-are-gone"],
+    ["list nodes status", "operations/cluster.html#list-the-hosts"],
+    ["NXDOMAIN", "operations/troubleshooting.html#lookups-fail"],
     ["downgarde", "operations/upgrade.html#downgrade-a-node"],
   ]) {
     await page.fill("#query", query);
-    const first = await page.locator("#results a").evaluateAll((links) => links.slice(0, 5).map((link) => link.href));
+    const first = await page.locator("#results a").evaluateAll((links) => links.slice(0, 3).map((link) => link.href));
     assert.ok(
       first.some((url) => url.includes(expected)),
       `${query}: ${first.join(" ")}`,
@@ -58,6 +62,11 @@ pageTest("every excerpt highlights the match", "search.html?q=schema_mismatch", 
   const marks = await page.locator("#results mark:first-of-type").allTextContents();
   assert.deepEqual(new Set(marks), new Set(["schema_mismatch"]));
   assert.equal(marks.length, await page.locator("#results li").count());
+});
+
+pageTest("no excerpt can show an HTML comment", "search.html", async (page) => {
+  const urls = await page.evaluate('SECTIONS.filter(({ text }) => text.includes("<!--")).map(({ url }) => url)');
+  assert.deepEqual(urls, ["CONTRIBUTING.html#documentation"]); // It quotes one as code.
 });
 
 pageTest("the sidebar shows the current page", "docs/reference/configuration.html", async (page) => {

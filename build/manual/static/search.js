@@ -9,6 +9,8 @@ const EXCERPT_LEAD = 60;
 /** A word, a number, or a name such as `skip-down` or `inbound_blocked`. */
 const TOKEN = /[\p{L}\p{N}]+(?:[-_]+[\p{L}\p{N}]+)*/gu;
 const STOP_WORDS = new Set(["a", "an", "do", "how", "i", "is", "my", "of", "the", "to", "what"]);
+/** Stems that are indexed as another, because readers cannot know which word the manual uses. */
+const SYNONYMS = new Map([["recov", "restor"]]);
 /** The changelog and the pages for contributors rank below those for users. */
 const SECONDARY_PAGES = /^(docs\/(design|internals)\/|testing\/|ARCHITECTURE|CHANGELOG|CONTRIBUTING)/;
 
@@ -118,5 +120,5 @@ function stem(token) {
   const word = token.toLowerCase();
   const term = stems.get(word) ?? (STOP_WORDS.has(word) ? "" : stemmer.stemWord(word));
   stems.set(word, term);
-  return term;
+  return SYNONYMS.get(term) ?? term;
 }
