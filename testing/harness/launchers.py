@@ -13,6 +13,7 @@ COMMITS = {
     "0.3.0": "f63b2a88",
     "0.4.0": "fdd6cdf7",
     "0.5.0": "8120124e",
+    "0.6.0": "b81087c8",
 }
 PREVIOUS_VERSION = list(COMMITS)[-1]
 

@@ -99,12 +99,12 @@ def test_downgrade_of_a_new_cluster(cluster: Cluster) -> None:
 
 
 @pytest.mark.slow
-def test_peer_of_0_4_0_is_reported_until_it_is_upgraded(cluster: Cluster) -> None:
-    a, b = cluster.create("a", "b", launcher=launchers.release("0.4.0"))
+def test_peer_of_0_5_0_is_reported_until_it_is_upgraded(cluster: Cluster) -> None:
+    a, b = cluster.create("a", "b", launcher=launchers.release("0.5.0"))
     a.stop()
     a.launcher = launchers.current()
     a.start()
-    message = f"upgrade them to 0.5.0 first: [{b.address}]"
+    message = f"upgrade them to 0.6.0 first: [{b.address}]"
     await_true(message, lambda: any(message in each["message"] for each in a.health()["problems"]))
     await_true("the warning", lambda: message in a.log.read_text())
 

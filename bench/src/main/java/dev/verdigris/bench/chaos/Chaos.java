@@ -147,11 +147,12 @@ public final class Chaos {
     convergence.await(nodes, settings.previousRelease() == null);
   }
 
-  /// Upgrades one node after another under load. The serial client does not run yet, because releases
-  /// up to 0.5.0 delete some of its rows.
+  /// Upgrades one node after another under load. The token client does not run yet, because release
+  /// 0.6.0 can serve it older values.
   private void runUpgradeRound() throws IOException, InterruptedException {
     round++;
-    nodes.forEach(node -> startClient(node));
+    nodes.forEach(this::startClient);
+    serialClient.start();
     for (ChaosNode node : nodes) {
       injector.runFor(5, 8);
       progress.accept("round " + round + ": upgrade " + node.name());
