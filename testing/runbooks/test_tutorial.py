@@ -1,7 +1,7 @@
 """docs/getting-started/tutorial.md: its commands as they are printed, and the README's SQL.
 
 Each host has its own network, host name and system directories. It has no systemd, so `init` and
-`join` run the node in the foreground.
+`join` run the node in the foreground, as root.
 """
 
 import json
@@ -34,6 +34,7 @@ for directory in /etc /var/lib; do
 done
 mkdir -p /run/verdigris /var/lib/verdigris /etc/verdigris/schema
 cp "$2" /etc/verdigris
+id verdigris || useradd --system --user-group --no-log-init verdigris
 echo booted
 exec sleep infinity
 """
@@ -57,7 +58,8 @@ class Machine:
     def start(self, commands: str) -> Process:
         """Runs commands that do not end, such as a server."""
         log = self._directory / f"{len(self._processes)}.log"
-        process = Process(self._shell(f"{commands}\nwait"), log, start_new_session=True)
+        script = f"umask 027\n{commands}\nwait"  # The mask is that of verdigris.service.
+        process = Process(self._shell(script), log, start_new_session=True)
         self._processes.append(process)
         return process
 
@@ -126,6 +128,8 @@ def test_tutorial_leads_to_a_service_a_table_and_a_backup(hosts: list[Machine]) 
     await_equal(partial(a.run, select), all_rows)
 
     a.run(backup)
+    as_service = "setpriv --reuid verdigris --regid verdigris --clear-groups"
+    a.run(f"cd /var/lib/verdigris && {as_service} test -r tutorial.db")
     await_equal(partial(b.run, select), all_rows)
     b.run(delete)
     await_equal(partial(a.run, select), "")
