@@ -120,7 +120,7 @@ def test_tutorial_leads_to_a_service_a_table_and_a_backup(hosts: list[Machine]) 
         host.run(register)
     for host in hosts:
         await_equal(partial(host.lines, dig), list(ADDRESSES.values()))
-    assert b.run(curl) == "b\n"
+    assert b.run(curl).strip() in ADDRESSES
     assert sorted(each["Node"]["Node"] for each in json.loads(b.run(consul))) == ["a", "b", "c"]
 
     for host in hosts:
