@@ -1,5 +1,6 @@
 """The procedures of docs/operations/upgrade.md, with the previous release."""
 
+import tomllib
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack
 from functools import partial
@@ -16,6 +17,7 @@ from harness.host import Host
 from harness.waiting import TIMEOUT_SECONDS, await_equal, await_true
 
 COUNT = "SELECT count(*) FROM items"
+ROUTABLE = "SELECT name FROM verdigris_hosts WHERE routable"
 
 
 def switch(cluster: Cluster, host: Host, launcher: Path) -> None:
@@ -96,6 +98,52 @@ def test_downgrade_of_a_new_cluster(cluster: Cluster) -> None:
         switch(cluster, host, launchers.previous())
         await_equal(partial(host.accepts, token), True)
     b.run("node", "renew")
+
+
+def test_previous_release_opens_data_that_new_features_have_used(cluster: Cluster) -> None:
+    """What the previous release ignores must still be there after the next upgrade."""
+
+    def use_default_backups(host: Host) -> None:
+        del host.settings["backup.folder"]
+
+    def put_and_delete(key: str) -> None:
+        host.consul("PUT", f"/v1/kv/{key}", b"value").ok()
+        host.consul("DELETE", f"/v1/kv/{key}").ok()
+
+    def requests() -> str:
+        return host.run("service", "history", "--requests")
+
+    (host,) = cluster.create("a", prepare=use_default_backups)
+    config = tomllib.loads(host.config.read_text())
+    backups = host.config.parent / config["db"]["default_backup_folder"]
+    await_true("a default backup", lambda: any(backups.glob("state-a-*.db")))
+    await_equal(partial(host.column, ROUTABLE), ["a"])
+    host.consul("PUT", "/v1/kv/kept", b"kept").ok()
+    put_and_delete("early")
+    await_true("the request in the history", lambda: "early" in requests())
+
+    switch(cluster, host, launchers.previous())
+    assert host.run("kv", "get", "kept").strip() == "kept"
+    assert "web" in host.run("service", "history")
+    put_and_delete("late")
+    host.run("db", "check")
+
+    switch(cluster, host, launchers.current())
+    await_equal(partial(host.column, ROUTABLE), ["a"])
+    assert "early" in requests()
+    deleted = host.run("kv", "list", "--deleted")
+    assert "early" in deleted
+    assert "late" not in deleted
+    host.run("kv", "recover", "early")
+    assert host.run("kv", "get", "early").strip() == "value"
+    host.run("db", "check")
+
+    host.stop()
+    host.launcher = launchers.previous()
+    host.run("restore", min(backups.glob("state-a-*.db")))
+    host.start()
+    assert host.column(COUNT) == [0]
+    host.run("db", "check")
 
 
 @pytest.mark.slow
