@@ -21,7 +21,7 @@ final class CachedAgentList<E extends Entry> {
 
   private final ConsulClient consul;
   private final String path;
-  private final BiFunction<String, Map<?, ?>, E> entryParser;
+  private final BiFunction<String, AgentEntry, E> entryParser;
   private final CatalogWatch watch;
   private @Nullable CompletableFuture<ConsulResponse> pending;
   private @Nullable Listing<E> cached;
@@ -35,7 +35,7 @@ final class CachedAgentList<E extends Entry> {
   CachedAgentList(
       ConsulClient consul,
       String path,
-      BiFunction<String, Map<?, ?>, E> entryParser,
+      BiFunction<String, AgentEntry, E> entryParser,
       CatalogWatch watch) {
     this.consul = consul;
     this.path = path;

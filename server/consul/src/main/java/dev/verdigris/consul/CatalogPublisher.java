@@ -1,10 +1,8 @@
 package dev.verdigris.consul;
 
 import static dev.verdigris.admin.JsonFields.at;
+import static dev.verdigris.admin.JsonFields.elements;
 import static dev.verdigris.admin.JsonFields.entries;
-import static dev.verdigris.admin.JsonFields.number;
-import static dev.verdigris.admin.JsonFields.objects;
-import static dev.verdigris.admin.JsonFields.text;
 
 import dev.verdigris.client.Statement;
 import dev.verdigris.json.JsonTrees;
@@ -23,9 +21,6 @@ import org.jspecify.annotations.Nullable;
 /// Keeps the instances that are registered with nodes in Consul's catalog, for the hosts that still ask
 /// Consul. Of the nodes that run it, only the holder of the [PublisherLease] writes. Not thread-safe.
 public final class CatalogPublisher {
-  private static final long LEFT = 3;
-  private static final long FAILED = 4;
-
   /// Consul ignores this parameter, and a node rejects it. While a port changes hands, this node would
   /// otherwise publish the instances to itself, where nothing would update or remove the copies.
   static final String ONLY_CONSUL = "verdigris-only-consul";
@@ -79,15 +74,15 @@ public final class CatalogPublisher {
     }
     var nodes = new HashMap<String, Boolean>();
     var withAgentNode = new HashSet<String>();
-    Object leaseNode = null;
-    for (Map<?, ?> each : objects(consul.get("catalog/nodes"))) {
-      if (text(each, "Node").equals(PublisherLease.NODE)) {
+    CatalogNode leaseNode = null;
+    for (CatalogNode each : elements(consul.get("catalog/nodes"), CatalogNode::fromJson)) {
+      if (each.name().equals(PublisherLease.NODE)) {
         leaseNode = each;
       } else {
-        nodes.put(text(each, "Node"), at(each, "Meta", PublishedNodes.META_KEY) != null);
+        nodes.put(each.name(), each.isPublished());
       }
-      if (PublishedNodes.isFromAgent(each) && hosts.containsKey(text(each, "Node"))) {
-        withAgentNode.add(text(each, "Node"));
+      if (each.isFromAgent() && hosts.containsKey(each.name())) {
+        withAgentNode.add(each.name());
       }
     }
     if (!lease.update(leaseNode)) {
@@ -95,7 +90,7 @@ public final class CatalogPublisher {
     }
     Set<String> withInstances = publishInstances(hosts);
     publishNodes(hosts, nodes, withInstances);
-    List<Map<?, ?>> members = objects(consul.get("agent/members"));
+    List<AgentMember> members = elements(consul.get("agent/members"), AgentMember::fromJson);
     removeStoppedAgents(members, hosts.keySet(), withInstances);
     removeOrphanedNodes(members, withAgentNode);
     if (rejection != null) {
@@ -122,10 +117,11 @@ public final class CatalogPublisher {
       throws IOException {
     var published = new HashMap<Key, String>();
     String filter = ConsulClient.encode("Name == \"" + PublishedNodes.CHECK_NAME + "\"");
-    for (Map<?, ?> check : objects(consul.get("health/state/any?filter=" + filter))) {
-      if (text(check, "Name").equals(PublishedNodes.CHECK_NAME)
-          && text(check, "Node").endsWith(PublishedNodes.SUFFIX)) {
-        published.put(new Key(text(check, "Node"), text(check, "ServiceID")), text(check, "Notes"));
+    for (CatalogCheck check :
+        elements(consul.get("health/state/any?filter=" + filter), CatalogCheck::fromJson)) {
+      if (check.name().equals(PublishedNodes.CHECK_NAME)
+          && check.node().endsWith(PublishedNodes.SUFFIX)) {
+        published.put(new Key(check.node(), check.serviceId()), check.notes());
       }
     }
     var names = new HashSet<String>();
@@ -203,12 +199,11 @@ public final class CatalogPublisher {
   /// While an agent is among the members, the leader keeps its instances as critical if it has failed,
   /// and deletes its node every minute if it has left.
   private void removeStoppedAgents(
-      List<Map<?, ?>> members, Set<String> hosts, Set<String> withInstances) throws IOException {
-    for (Map<?, ?> member : members) {
-      String name = text(member, "Name");
-      long status = number(member, "Status");
-      if ((status == LEFT && hosts.contains(name))
-          || (status == FAILED && withInstances.contains(name + PublishedNodes.SUFFIX))) {
+      List<AgentMember> members, Set<String> hosts, Set<String> withInstances) throws IOException {
+    for (AgentMember member : members) {
+      String name = member.name();
+      if ((member.hasLeft() && hosts.contains(name))
+          || (member.hasFailed() && withInstances.contains(name + PublishedNodes.SUFFIX))) {
         write("agent/force-leave/" + ConsulClient.encode(name) + "?prune", null);
       }
     }
@@ -217,11 +212,11 @@ public final class CatalogPublisher {
   /// An agent that is leaving can register its instances again after the leader has deleted its node.
   /// Without a member, Consul would keep them for ever, with their last status. This waits for one round,
   /// because an agent that has just returned can be in the catalog before it is among the members.
-  private void removeOrphanedNodes(List<Map<?, ?>> members, Set<String> withAgentNode)
+  private void removeOrphanedNodes(List<AgentMember> members, Set<String> withAgentNode)
       throws IOException {
     Set<String> earlier = orphans;
     orphans = new HashSet<>(withAgentNode);
-    members.forEach(member -> orphans.remove(text(member, "Name")));
+    members.forEach(member -> orphans.remove(member.name()));
     for (String name : orphans) {
       if (earlier.contains(name)) {
         write("catalog/deregister", Map.of("Node", name));

@@ -1,9 +1,9 @@
 package dev.verdigris.consul;
 
+import dev.verdigris.admin.JsonFields;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 
 /// A health check registered with the Consul agent.
@@ -27,20 +27,20 @@ record Check(
   private static final String OUTPUT = "output";
 
   /// @throws MalformedEntryException if the JSON is not a valid check
-  static Check of(String id, Map<?, ?> json) {
-    String status = Json.text(json, "Status");
+  static Check of(String id, AgentEntry json) {
+    String status = json.text("Status");
     if (!STATUSES.contains(status)) {
       throw new MalformedEntryException("Status", status);
     }
     return new Check(
-        Json.text(json, "Node"),
+        json.text("Node"),
         id,
-        Json.text(json, "Name"),
+        json.text("Name"),
         status,
-        Json.text(json, "Output"),
-        Json.text(json, "ServiceID"),
-        Json.text(json, "ServiceName"),
-        hashedFields(Json.text(json, "Notes")));
+        json.text("Output"),
+        json.text("ServiceID"),
+        json.text("ServiceName"),
+        hashedFields(json.text("Notes")));
   }
 
   /// Reads the hashed fields from the check's notes, where an operator can set `{"hash_include":
@@ -48,8 +48,8 @@ record Check(
   private static List<String> hashedFields(String notes) {
     try {
       if (notes.startsWith("{")
-          && Json.parse(notes.getBytes(StandardCharsets.UTF_8)) instanceof Map<?, ?> map
-          && map.get("hash_include") instanceof List<?> list
+          && JsonFields.at(Json.parse(notes.getBytes(StandardCharsets.UTF_8)), "hash_include")
+              instanceof List<?> list
           && list.stream().allMatch(each -> STATUS.equals(each) || OUTPUT.equals(each))) {
         return list.stream().map(String::valueOf).toList();
       }

@@ -19,7 +19,7 @@ record Listing<E extends Entry>(Map<String, E> entries, Map<String, String> malf
   ///     [MalformedEntryException]
   /// @throws IOException if the response is not a JSON object
   static <E extends Entry> Listing<E> parse(
-      byte[] json, BiFunction<String, Map<?, ?>, E> entryParser) throws IOException {
+      byte[] json, BiFunction<String, AgentEntry, E> entryParser) throws IOException {
     if (!(Json.parse(json) instanceof Map<?, ?> all)) {
       throw new IOException("the response from Consul is not a map of IDs to entries");
     }
@@ -32,7 +32,7 @@ record Listing<E extends Entry>(Map<String, E> entries, Map<String, String> malf
             if (!(value instanceof Map<?, ?> object)) {
               throw new MalformedEntryException("the entry", value);
             }
-            entries.put(id, entryParser.apply(id, object));
+            entries.put(id, entryParser.apply(id, new AgentEntry(object)));
           } catch (MalformedEntryException problem) {
             malformed.put(id, String.valueOf(problem.getMessage()));
           }

@@ -1,8 +1,5 @@
 package dev.verdigris.consul;
 
-import dev.verdigris.admin.JsonFields;
-import org.jspecify.annotations.Nullable;
-
 /// How the hosts that have moved appear in Consul's catalog.
 public final class PublishedNodes {
   /// The name of the one check of each instance.
@@ -16,9 +13,4 @@ public final class PublishedNodes {
   public static final String SUFFIX = "-verdigris";
 
   private PublishedNodes() {}
-
-  /// Returns whether an agent has written a node of Consul's catalog. Every agent adds this key.
-  public static boolean isFromAgent(@Nullable Object node) {
-    return JsonFields.at(node, "Meta", "consul-network-segment") != null;
-  }
 }

@@ -1,8 +1,7 @@
 package dev.verdigris.consul;
 
 import static dev.verdigris.admin.JsonFields.at;
-import static dev.verdigris.admin.JsonFields.number;
-import static dev.verdigris.admin.JsonFields.objects;
+import static dev.verdigris.admin.JsonFields.list;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -42,15 +41,16 @@ final class PublisherLease {
   /// first write.
   ///
   /// @param node the lease as Consul lists it now; null if there is none
-  boolean update(@Nullable Object node) throws IOException {
-    if (number(node, "ModifyIndex") != index) {
-      index = number(node, "ModifyIndex");
+  boolean update(@Nullable CatalogNode node) throws IOException {
+    long listedIndex = node == null ? 0 : node.modifyIndex();
+    if (listedIndex != index) {
+      index = listedIndex;
       changedNanos = nanoClock.getAsLong();
       isHeld = false;
     }
     isAvailable =
         node == null
-            || self.equals(at(node, "Meta", PublishedNodes.META_KEY))
+            || self.equals(node.meta().get(PublishedNodes.META_KEY))
             || isOlderThan(EXPIRY);
     return node == null || tryHold();
   }
@@ -80,8 +80,9 @@ final class PublisherLease {
               "PUT",
               "txn?" + CatalogPublisher.ONLY_CONSUL,
               List.of(Map.of("Node", Map.of("Verb", "cas", "Node", node))));
-      for (Map<?, ?> result : objects(at(response, "Results"))) {
-        index = number(result.get("Node"), "ModifyIndex");
+      for (CatalogNode written :
+          list(response, "Results", each -> CatalogNode.fromJson(at(each, "Node")))) {
+        index = written.modifyIndex();
       }
       changedNanos = sentNanos;
       isHeld = true;

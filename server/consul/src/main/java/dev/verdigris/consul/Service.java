@@ -40,22 +40,15 @@ record Service(
   }
 
   /// @throws MalformedEntryException if the JSON is not a valid service
-  static Service of(String id, Map<?, ?> json) {
-    var meta = new TreeMap<String, String>();
-    Json.map(json, "Meta")
-        .forEach((key, value) -> meta.put(String.valueOf(key), Json.text("Meta." + key, value)));
+  static Service of(String id, AgentEntry json) {
+    SortedMap<String, String> meta = json.textsByKey("Meta");
     return new Service(
-        id,
-        Json.text(json, "Service"),
-        Json.list(json, "Tags").stream().map(tag -> Json.text("Tags", tag)).toList(),
-        meta,
-        port(json),
-        Json.text(json, "Address"));
+        id, json.text("Service"), json.texts("Tags"), meta, port(json), json.text("Address"));
   }
 
   /// Does the same as [#of], and adds the fields that have no column to the metadata, as JSON. Service
   /// discovery takes them out again. Consul reserves the prefix of the key, so no service has it.
-  static Service withDetails(String id, Map<?, ?> json) {
+  static Service withDetails(String id, AgentEntry json) {
     var details = new TreeMap<String, Object>();
     for (String field : DETAILS) {
       Object value = json.get(field);
@@ -71,7 +64,7 @@ record Service(
     return new Service(id, plain.name, plain.tags, meta, plain.port, plain.address);
   }
 
-  private static int port(Map<?, ?> json) {
+  private static int port(AgentEntry json) {
     return switch (json.get("Port")) {
       case null -> 0;
       case Long port when port >= 0 && port <= PORT_MAX -> port.intValue();

@@ -354,9 +354,10 @@ final class FakeConsul implements AutoCloseable {
     }
   }
 
-  private synchronized Reply register(Map<?, ?> body) {
-    String name = Json.text(body, "Name");
-    String id = Json.text(body, "ID").isEmpty() ? name : Json.text(body, "ID");
+  private synchronized Reply register(Map<?, ?> json) {
+    var body = new AgentEntry(json);
+    String name = body.text("Name");
+    String id = body.text("ID").isEmpty() ? name : body.text("ID");
     Object port = body.get("Port");
     put(
         id,
@@ -367,39 +368,35 @@ final class FakeConsul implements AutoCloseable {
                 "Service",
                 name,
                 "Tags",
-                Json.list(body, "Tags"),
+                body.texts("Tags"),
                 "Meta",
-                Json.map(body, "Meta"),
+                body.textsByKey("Meta"),
                 "Port",
                 port == null ? 0 : port,
                 "Address",
-                Json.text(body, "Address"),
+                body.text("Address"),
                 "Weights",
                 Map.of("Passing", 1, "Warning", 1),
                 "EnableTagOverride",
                 false)));
-    Map<?, ?> check = Json.map(body, "Check");
-    if (!check.isEmpty()) {
-      String status = Json.text(check, "Status");
-      check(
-          "service:" + id,
-          id,
-          status.isEmpty() ? "critical" : status,
-          "",
-          Json.text(check, "Notes"));
+    var check = new AgentEntry(object(body.get("Check")));
+    if (!check.fields().isEmpty()) {
+      String status = check.text("Status");
+      check("service:" + id, id, status.isEmpty() ? "critical" : status, "", check.text("Notes"));
       setCheckField("service:" + id, "Name", "Service '" + name + "' check");
-      setCheckField("service:" + id, "ServiceTags", Json.list(body, "Tags"));
+      setCheckField("service:" + id, "ServiceTags", body.texts("Tags"));
     }
     return new Reply(200, 0, "");
   }
 
-  private synchronized Reply update(String id, Map<?, ?> body) {
+  private synchronized Reply update(String id, Map<?, ?> json) {
+    var body = new AgentEntry(json);
     Map<String, Object> check = checks.get(id);
     if (check == null) {
       return new Reply(500, 0, "CheckID \"" + id + "\" does not have associated TTL");
     }
-    check.put("Status", Json.text(body, "Status"));
-    check.put("Output", Json.text(body, "Output"));
+    check.put("Status", body.text("Status"));
+    check.put("Output", body.text("Output"));
     checksIndex = nextIndex();
     notifyAll();
     return new Reply(200, 0, "");

@@ -72,16 +72,17 @@ class FingerprintTest {
   private static Check check(String status, String output, String notes) {
     return Check.of(
         "c",
-        Map.of(
-            "Status",
-            status,
-            "Output",
-            output,
-            "Notes",
-            notes,
-            "ServiceName",
-            "web",
-            "ServiceID",
-            "web-1"));
+        new AgentEntry(
+            Map.of(
+                "Status",
+                status,
+                "Output",
+                output,
+                "Notes",
+                notes,
+                "ServiceName",
+                "web",
+                "ServiceID",
+                "web-1")));
   }
 }

@@ -57,6 +57,10 @@ class PublisherLeaseTest {
     exchange.close();
   }
 
+  private @Nullable CatalogNode listed() {
+    return stored == null ? null : CatalogNode.fromJson(stored);
+  }
+
   @AfterEach
   void stop() {
     server.stop(0);
@@ -64,27 +68,27 @@ class PublisherLeaseTest {
 
   @Test
   void firstWriterKeepsTheLeaseWhileItRenewsIt() throws IOException {
-    assertThat(a.update(stored) && b.update(stored)).isTrue();
+    assertThat(a.update(listed()) && b.update(listed())).isTrue();
     assertThat(stored).isNull();
     assertThat(a.tryHold()).isTrue();
     assertThat(b.tryHold()).isFalse();
 
     for (int round = 0; round < 6; round++) {
       nanos.addAndGet(PublisherLease.RENEWAL.toNanos());
-      assertThat(b.update(stored)).isFalse();
-      assertThat(a.update(stored)).isTrue();
+      assertThat(b.update(listed())).isFalse();
+      assertThat(a.update(listed())).isTrue();
     }
   }
 
   @Test
   void frozenHolderIsReplacedAndDoesNotContinueItsRound() throws IOException {
-    assertThat(a.update(stored) && a.tryHold()).isTrue();
-    assertThat(b.update(stored)).isFalse();
+    assertThat(a.update(listed()) && a.tryHold()).isTrue();
+    assertThat(b.update(listed())).isFalse();
 
     nanos.addAndGet(PublisherLease.EXPIRY.toNanos());
 
-    assertThat(b.update(stored)).isTrue();
+    assertThat(b.update(listed())).isTrue();
     assertThat(a.tryHold()).isFalse();
-    assertThat(a.update(stored)).isFalse();
+    assertThat(a.update(listed())).isFalse();
   }
 }

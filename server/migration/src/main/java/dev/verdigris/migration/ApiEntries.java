@@ -59,8 +59,8 @@ final class ApiEntries {
   }
 
   /// Returns the metadata of a node, without the entries that Consul and the move add.
-  static SortedMap<String, String> nodeMeta(@Nullable Object node) {
-    SortedMap<String, String> meta = strings(at(node, "Meta"));
+  static SortedMap<String, String> ownMeta(Map<String, String> listed) {
+    var meta = new TreeMap<>(listed);
     meta.keySet().removeIf(key -> key.startsWith("consul-") || key.equals(PublishedNodes.META_KEY));
     return meta;
   }
@@ -69,10 +69,5 @@ final class ApiEntries {
     var strings = new TreeMap<String, String>();
     entries(object).forEach((key, value) -> strings.put(key, String.valueOf(value)));
     return strings;
-  }
-
-  /// Returns whether a node of Consul's catalog stands for a host that has moved.
-  static boolean isPublished(@Nullable Object node) {
-    return at(node, "Meta", PublishedNodes.META_KEY) != null;
   }
 }

@@ -44,7 +44,7 @@ record CarriedSettings(
         agent.address(),
         text(agent.settings(), "AdvertiseAddrWAN"),
         flag(agent.settings(), "TranslateWANAddrs"),
-        ApiEntries.nodeMeta(agent.self()),
+        ApiEntries.ownMeta(ApiEntries.strings(agent.self().get("Meta"))),
         dns.domain(),
         dns.onlyPassing(),
         dns.ttlSeconds(),

@@ -1,17 +1,12 @@
 package dev.verdigris.migration;
 
-import static dev.verdigris.admin.JsonFields.at;
+import static dev.verdigris.admin.JsonFields.elements;
 import static dev.verdigris.admin.JsonFields.entries;
-import static dev.verdigris.admin.JsonFields.number;
-import static dev.verdigris.admin.JsonFields.objects;
-import static dev.verdigris.admin.JsonFields.text;
-import static dev.verdigris.admin.JsonFields.texts;
+import static dev.verdigris.admin.JsonFields.list;
 
+import dev.verdigris.consul.CatalogNode;
 import dev.verdigris.consul.ConsulClient;
-import dev.verdigris.consul.PublishedNodes;
-import dev.verdigris.consul.ServicePorts;
 import dev.verdigris.discovery.definition.QueryDefinition;
-import dev.verdigris.discovery.model.Status;
 import dev.verdigris.json.JsonTrees;
 import java.io.IOException;
 import java.util.HashMap;
@@ -19,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /// Asks Consul and the node the same questions, and lists the answers that differ.
 final class Comparison {
@@ -97,10 +91,9 @@ final class Comparison {
 
   private Map<String, String> catalog(ConsulClient api) throws IOException {
     var answers = new HashMap<String, String>();
-    for (Map<?, ?> each : objects(api.get("catalog/nodes"))) {
-      if (hostOf(each).equals(text(each, "Node"))) {
-        answers.put(
-            "node " + text(each, "Node"), text(each, "Address") + " " + ApiEntries.nodeMeta(each));
+    for (CatalogNode each : elements(api.get("catalog/nodes"), CatalogNode::fromJson)) {
+      if (each.host().equals(each.name())) {
+        answers.put("node " + each.name(), each.address() + " " + ApiEntries.ownMeta(each.meta()));
       }
     }
     Set<String> services = entries(api.get("catalog/services")).keySet();
@@ -114,53 +107,16 @@ final class Comparison {
       ConsulClient api, String datacenter, Set<String> services) throws IOException {
     var answers = new HashMap<String, String>();
     for (String name : services) {
-      for (Map<?, ?> each :
-          objects(
-              api.get(
-                  "health/service/"
-                      + ConsulClient.encode(name)
-                      + "?dc="
-                      + ConsulClient.encode(datacenter)))) {
-        String question = "instance " + instanceOf(each);
-        if (ApiEntries.isPublished(each.get("Node")) || !answers.containsKey(question)) {
-          answers.put(question, describe(each));
+      String path =
+          "health/service/" + ConsulClient.encode(name) + "?dc=" + ConsulClient.encode(datacenter);
+      for (HealthEntry each : elements(api.get(path), HealthEntry::fromJson)) {
+        String question = "instance " + each.instance();
+        if (each.node().isPublished() || !answers.containsKey(question)) {
+          answers.put(question, each.describe());
         }
       }
     }
     return answers;
-  }
-
-  private static String describe(Map<?, ?> entry) {
-    Object service = entry.get("Service");
-    String address =
-        text(service, "Address").isEmpty()
-            ? text(entry.get("Node"), "Address")
-            : text(service, "Address");
-    Status status =
-        objects(entry.get("Checks")).stream()
-            .map(each -> ApiEntries.check(each).status())
-            .reduce(Status.PASSING, Status::worst);
-    return "%s at %s:%d, %s, tags %s, metadata %s, weights %d/%d"
-        .formatted(
-            text(service, "Service"),
-            address,
-            ServicePorts.portOf(service),
-            status.label(),
-            texts(service, "Tags"),
-            ApiEntries.strings(at(service, "Meta")),
-            number(at(service, "Weights"), "Passing"),
-            number(at(service, "Weights"), "Warning"));
-  }
-
-  private static String instanceOf(Map<?, ?> entry) {
-    return hostOf(entry.get("Node")) + "/" + text(entry.get("Service"), "ID");
-  }
-
-  /// Returns the host that a node stands for.
-  private static String hostOf(@Nullable Object node) {
-    return ApiEntries.isPublished(node)
-        ? text(at(node, "Meta"), PublishedNodes.META_KEY)
-        : text(node, "Node");
   }
 
   private static Map<String, String> queries(ConsulClient api) throws IOException {
@@ -176,8 +132,8 @@ final class Comparison {
         Object result = api.get("query/" + ConsulClient.encode(each.getKey()) + "/execute");
         answers.put(
             "result of the query " + each.getKey(),
-            objects(at(result, "Nodes")).stream()
-                .map(Comparison::instanceOf)
+            list(result, "Nodes", HealthEntry::fromJson).stream()
+                .map(HealthEntry::instance)
                 .distinct()
                 .sorted()
                 .toList()

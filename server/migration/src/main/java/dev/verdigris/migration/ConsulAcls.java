@@ -1,9 +1,6 @@
 package dev.verdigris.migration;
 
-import static dev.verdigris.admin.JsonFields.at;
 import static dev.verdigris.admin.JsonFields.entries;
-import static dev.verdigris.admin.JsonFields.flag;
-import static dev.verdigris.admin.JsonFields.objects;
 import static dev.verdigris.admin.JsonFields.text;
 import static dev.verdigris.admin.JsonFields.texts;
 
@@ -31,9 +28,6 @@ import org.jspecify.annotations.Nullable;
 /// Computes what Consul's tokens may do, from their policies, roles and identities. Not thread-safe.
 final class ConsulAcls {
   static final String ANONYMOUS_SECRET = "anonymous";
-
-  /// Replaces a secret in the responses to a token without `acl = "write"`.
-  static final String HIDDEN_SECRET = "<hidden>";
 
   private static final String MANAGEMENT_POLICY = "00000000-0000-0000-0000-000000000001";
 
@@ -70,7 +64,7 @@ final class ConsulAcls {
             consul.datacenter(),
             consul.allowsByDefault() && serversAllowByDefault(consul.api()));
     try {
-      Object token = consul.api().get("acl/token/self");
+      AclToken token = AclToken.read(consul.api(), "self");
       var own = new Identity("consul", Role.READ, false, null, acls.policyOf(token));
       for (Resource each : List.of(Resource.KEY, Resource.SERVICE, Resource.NODE, Resource.QUERY)) {
         if (!own.allowsAll(Access.READ, each, "")) {
@@ -79,9 +73,7 @@ final class ConsulAcls {
         }
       }
       // No release says that it has omitted these queries.
-      Object listed =
-          consul.api().get("acl/token/" + ConsulClient.encode(text(token, "AccessorID")));
-      if (text(listed, "SecretID").equals(HIDDEN_SECRET)) {
+      if (AclToken.read(consul.api(), token.accessor()).isSecretHidden()) {
         throw new MigrationException(
             "the Consul token cannot read the secrets of tokens, or queries without a name"
                 + advice);
@@ -113,10 +105,10 @@ final class ConsulAcls {
   /// @param secret empty for the anonymous token
   boolean readsWholeCatalog(String secret) throws IOException {
     try {
-      Object token =
+      AclToken token =
           secret.isEmpty()
-              ? api.get("acl/token/" + Tokens.ANONYMOUS_ACCESSOR)
-              : api.withToken(secret).get("acl/token/self");
+              ? AclToken.read(api, Tokens.ANONYMOUS_ACCESSOR)
+              : AclToken.read(api.withToken(secret), "self");
       var user = new Identity("consul", Role.READ, false, null, policyOf(token));
       return user.allowsAll(Access.READ, Resource.SERVICE, "")
           && user.allowsAll(Access.READ, Resource.NODE, "");
@@ -128,20 +120,19 @@ final class ConsulAcls {
   /// Returns the rules of a token that apply in this datacenter.
   ///
   /// @throws InvalidDefinitionException if one cannot be translated, because it may be a denial
-  Policy policyOf(@Nullable Object token) throws IOException, InvalidDefinitionException {
-    if (flag(token, "Legacy") || !text(token, "Rules").isEmpty()) {
+  Policy policyOf(AclToken token) throws IOException, InvalidDefinitionException {
+    if (token.isLegacy()) {
       throw new InvalidDefinitionException("it is a legacy token; give it policies");
     }
-    var holders = new ArrayList<Map<String, @Nullable Object>>();
-    holders.add(entries(token));
-    for (Map<?, ?> role : objects(at(token, "Roles"))) {
-      holders.add(read("acl/role/", role));
+    AclGrants grants = token.grants();
+    for (String role : token.roles()) {
+      grants = grants.and(AclGrants.fromJson(read("acl/role/", role)));
     }
     var rules = new ArrayList<Policy.Rule>();
-    addPolicies(collect(holders, "Policies"), rules);
-    addServiceIdentities(collect(holders, "ServiceIdentities"), rules);
-    addNodeIdentities(collect(holders, "NodeIdentities"), rules);
-    addTemplatedPolicies(collect(holders, "TemplatedPolicies"), rules);
+    addPolicies(grants.policies(), rules);
+    addServiceIdentities(grants.services(), rules);
+    addNodeIdentities(grants.nodes(), rules);
+    addTemplatedPolicies(grants.templates(), rules);
     for (Resource each : allowsByDefault ? List.of(Resource.values()) : List.<Resource>of()) {
       if (rules.stream()
           .noneMatch(rule -> rule.resource() == each && rule.isPrefix() && rule.name().isEmpty())) {
@@ -155,36 +146,29 @@ final class ConsulAcls {
     }
   }
 
-  /// Concatenates a list of the token and of each of its roles.
-  private static List<Map<?, ?>> collect(
-      List<Map<String, @Nullable Object>> holders, String field) {
-    var all = new ArrayList<Map<?, ?>>();
-    holders.forEach(each -> all.addAll(objects(each.get(field))));
-    return all;
-  }
-
-  private void addPolicies(List<Map<?, ?>> links, List<Policy.Rule> rules)
+  private void addPolicies(List<String> ids, List<Policy.Rule> rules)
       throws IOException, InvalidDefinitionException {
-    for (Map<?, ?> link : links) {
-      if (text(link, "ID").equals(MANAGEMENT_POLICY)) {
+    for (String id : ids) {
+      if (id.equals(MANAGEMENT_POLICY)) {
         Stream.of(Resource.values()).forEach(each -> rules.add(all(each, Access.WRITE)));
-      } else if (appliesHere(read("acl/policy/", link))) {
-        rules.addAll(parse(read("acl/policy/", link)));
+      } else if (appliesHere(texts(read("acl/policy/", id), "Datacenters"))) {
+        rules.addAll(parse(read("acl/policy/", id)));
       }
     }
   }
 
   /// Consul merges the datacenters of equal names, so one that lists some limits one that lists none.
-  private void addServiceIdentities(List<Map<?, ?>> identities, List<Policy.Rule> rules) {
+  private void addServiceIdentities(
+      List<AclGrants.ServiceIdentity> identities, List<Policy.Rule> rules) {
     var datacenters = new TreeMap<String, List<String>>();
-    for (Map<?, ?> identity : identities) {
+    for (AclGrants.ServiceIdentity identity : identities) {
       datacenters
-          .computeIfAbsent(text(identity, "ServiceName"), _ -> new ArrayList<>())
-          .addAll(texts(identity, "Datacenters"));
+          .computeIfAbsent(identity.name(), _ -> new ArrayList<>())
+          .addAll(identity.datacenters());
     }
     datacenters.forEach(
         (name, listed) -> {
-          if (listed.isEmpty() || listed.contains(datacenter)) {
+          if (appliesHere(listed)) {
             rules.add(new Policy.Rule(Resource.SERVICE, false, name, Access.WRITE));
             rules.add(all(Resource.SERVICE, Access.READ));
             rules.add(all(Resource.NODE, Access.READ));
@@ -192,32 +176,31 @@ final class ConsulAcls {
         });
   }
 
-  private void addNodeIdentities(List<Map<?, ?>> identities, List<Policy.Rule> rules) {
-    for (Map<?, ?> identity : identities) {
-      if (text(identity, "Datacenter").equals(datacenter)) {
-        rules.add(new Policy.Rule(Resource.NODE, false, text(identity, "NodeName"), Access.WRITE));
+  private void addNodeIdentities(List<AclGrants.NodeIdentity> identities, List<Policy.Rule> rules) {
+    for (AclGrants.NodeIdentity identity : identities) {
+      if (identity.datacenter().equals(datacenter)) {
+        rules.add(new Policy.Rule(Resource.NODE, false, identity.name(), Access.WRITE));
         rules.add(all(Resource.SERVICE, Access.READ));
       }
     }
   }
 
   /// Of those with the same name and variables, Consul uses only the first, whatever its datacenters.
-  private void addTemplatedPolicies(List<Map<?, ?>> templates, List<Policy.Rule> rules)
+  private void addTemplatedPolicies(
+      List<AclGrants.TemplatedPolicy> templates, List<Policy.Rule> rules)
       throws IOException, InvalidDefinitionException {
     var seen = new HashSet<List<Object>>();
-    for (Map<?, ?> template : templates) {
-      String name = text(template, "TemplateName");
-      Map<String, @Nullable Object> variables = entries(template.get("TemplateVariables"));
-      if (seen.add(List.of(name, variables)) && appliesHere(template)) {
+    for (AclGrants.TemplatedPolicy template : templates) {
+      String name = template.name();
+      if (seen.add(List.of(name, template.variables())) && appliesHere(template.datacenters())) {
         String path =
             "acl/templated-policy/preview/" + ConsulClient.encode(name).replace("%2F", "/");
-        rules.addAll(parse(api.send("POST", path, variables)));
+        rules.addAll(parse(api.send("POST", path, template.variables())));
       }
     }
   }
 
-  private boolean appliesHere(@Nullable Object json) {
-    List<String> datacenters = texts(json, "Datacenters");
+  private boolean appliesHere(List<String> datacenters) {
     return datacenters.isEmpty() || datacenters.contains(datacenter);
   }
 
@@ -235,8 +218,8 @@ final class ConsulAcls {
     }
   }
 
-  private Map<String, @Nullable Object> read(String prefix, Map<?, ?> link) throws IOException {
-    String path = prefix + ConsulClient.encode(text(link, "ID"));
+  private Map<String, @Nullable Object> read(String prefix, String id) throws IOException {
+    String path = prefix + ConsulClient.encode(id);
     Map<String, @Nullable Object> found = linked.get(path);
     if (found == null) {
       found = entries(api.get(path));

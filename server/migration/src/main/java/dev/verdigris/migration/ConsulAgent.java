@@ -1,13 +1,13 @@
 package dev.verdigris.migration;
 
 import static dev.verdigris.admin.JsonFields.at;
+import static dev.verdigris.admin.JsonFields.elements;
 import static dev.verdigris.admin.JsonFields.entries;
 import static dev.verdigris.admin.JsonFields.flag;
-import static dev.verdigris.admin.JsonFields.number;
-import static dev.verdigris.admin.JsonFields.objects;
 import static dev.verdigris.admin.JsonFields.text;
 import static dev.verdigris.admin.JsonFields.texts;
 
+import dev.verdigris.consul.AgentMember;
 import dev.verdigris.consul.ConsulClient;
 import dev.verdigris.consul.ConsulException;
 import dev.verdigris.net.HostAddresses;
@@ -27,19 +27,19 @@ import org.jspecify.annotations.Nullable;
 /// @param self the response. Consul does not promise a stable `DebugConfig`, so each of its fields has
 ///     a default
 /// @param members the agent's view of its datacenter
-record ConsulAgent(ConsulClient api, Map<String, @Nullable Object> self, List<Map<?, ?>> members) {
-  private static final long ALIVE = 1;
-
+record ConsulAgent(
+    ConsulClient api, Map<String, @Nullable Object> self, List<AgentMember> members) {
   static ConsulAgent read(ConsulClient api) throws IOException {
     Map<String, @Nullable Object> self = entries(api.get("agent/self"));
     if (isVerdigris(self)) {
       throw new MigrationException(
           api + " is a Verdigris node; run this command on a host that has not moved");
     }
-    var agent = new ConsulAgent(api, self, objects(api.get("agent/members?segment=_all")));
+    var agent =
+        new ConsulAgent(
+            api, self, elements(api.get("agent/members?segment=_all"), AgentMember::fromJson));
     if (!agent.hasAcls()
-        && agent.members.stream()
-            .anyMatch(each -> isServer(each) && text(each.get("Tags"), "acls").equals("1"))) {
+        && agent.members.stream().anyMatch(each -> each.isServer() && each.hasAcls())) {
       throw new MigrationException(
           "Consul's servers have ACLs, but this agent does not, so it cannot show tokens; set"
               + " acl.enabled in its configuration");
@@ -67,22 +67,17 @@ record ConsulAgent(ConsulClient api, Map<String, @Nullable Object> self, List<Ma
     return flag(self.get("Config"), "Server");
   }
 
-  private static boolean isServer(Map<?, ?> member) {
-    return text(member.get("Tags"), "role").equals("consul");
-  }
-
   /// Returns the names of the running agents that are not servers.
   List<String> liveClients() {
     return members.stream()
-        .filter(each -> !isServer(each) && number(each, "Status") == ALIVE)
-        .map(each -> text(each, "Name"))
+        .filter(each -> !each.isServer() && each.isAlive())
+        .map(AgentMember::name)
         .sorted()
         .toList();
   }
 
   boolean hasOtherLiveMembers() {
-    return members.stream()
-        .anyMatch(each -> number(each, "Status") == ALIVE && !text(each, "Name").equals(name()));
+    return members.stream().anyMatch(each -> each.isAlive() && !each.name().equals(name()));
   }
 
   /// Returns the agent's effective configuration.

@@ -1,13 +1,15 @@
 package dev.verdigris.migration;
 
 import static dev.verdigris.admin.JsonFields.at;
+import static dev.verdigris.admin.JsonFields.elements;
 import static dev.verdigris.admin.JsonFields.entries;
-import static dev.verdigris.admin.JsonFields.objects;
 import static dev.verdigris.admin.JsonFields.text;
 
+import dev.verdigris.consul.AgentMember;
+import dev.verdigris.consul.CatalogCheck;
+import dev.verdigris.consul.CatalogNode;
 import dev.verdigris.consul.ConsulClient;
 import dev.verdigris.consul.ConsulException;
-import dev.verdigris.consul.PublishedNodes;
 import dev.verdigris.discovery.definition.DefinitionWriter;
 import dev.verdigris.discovery.definition.ExternalDefinition;
 import dev.verdigris.discovery.definition.InvalidDefinitionException;
@@ -51,19 +53,20 @@ record ExternalNodes(Map<String, Entry> nodes, Map<String, String> unsupported) 
   /// @param hosts those that run Verdigris, whose stopped agents may have left a node in the catalog
   static ExternalNodes read(ConsulClient api, Set<String> hosts) throws IOException {
     var agents = new HashSet<String>();
-    objects(api.get("agent/members")).forEach(each -> agents.add(text(each, "Name")));
-    var checks = new HashMap<String, List<Map<?, ?>>>();
-    for (Map<?, ?> check : objects(api.get("health/state/any"))) {
-      checks.computeIfAbsent(text(check, "Node"), _ -> new ArrayList<>()).add(check);
-      if (text(check, "CheckID").equals(Check.LIVENESS_ID)) {
-        agents.add(text(check, "Node"));
+    elements(api.get("agent/members"), AgentMember::fromJson)
+        .forEach(each -> agents.add(each.name()));
+    var checks = new HashMap<String, List<CatalogCheck>>();
+    for (CatalogCheck check : elements(api.get("health/state/any"), CatalogCheck::fromJson)) {
+      checks.computeIfAbsent(check.node(), _ -> new ArrayList<>()).add(check);
+      if (check.id().equals(Check.LIVENESS_ID)) {
+        agents.add(check.node());
       }
     }
     var external = new ExternalNodes(new TreeMap<>(), new TreeMap<>());
-    for (Map<?, ?> node : objects(api.get("catalog/nodes"))) {
-      String name = text(node, "Node");
-      boolean isOrphan = hosts.contains(name) && PublishedNodes.isFromAgent(node);
-      if (!agents.contains(name) && !isOrphan && !ApiEntries.isPublished(node)) {
+    for (CatalogNode node : elements(api.get("catalog/nodes"), CatalogNode::fromJson)) {
+      String name = node.name();
+      boolean isOrphan = hosts.contains(name) && node.isFromAgent();
+      if (!agents.contains(name) && !isOrphan && !node.isPublished()) {
         try {
           Object services = at(api.get("catalog/node/" + ConsulClient.encode(name)), "Services");
           external.nodes.put(name, entry(node, services, checks.getOrDefault(name, List.of())));
@@ -75,30 +78,33 @@ record ExternalNodes(Map<String, Entry> nodes, Map<String, String> unsupported) 
     return external;
   }
 
-  private static Entry entry(Map<?, ?> node, @Nullable Object services, List<Map<?, ?>> checks)
+  private static Entry entry(CatalogNode node, @Nullable Object services, List<CatalogCheck> checks)
       throws InvalidDefinitionException {
     var entry = new Entry(new TreeMap<>(), new TreeMap<>(), new TreeMap<>());
-    String name = text(node, "Node");
+    String name = node.name();
     entry.node.put("Node", name);
-    entry.node.put("ID", text(node, "ID").isEmpty() ? Node.idOf(name) : text(node, "ID"));
-    entry.node.put("Address", text(node, "Address"));
-    entry.node.put("TaggedAddresses", ApiEntries.strings(node.get("TaggedAddresses")));
-    entry.node.put("NodeMeta", ApiEntries.nodeMeta(node));
+    entry.node.put("ID", node.id().isEmpty() ? Node.idOf(name) : node.id());
+    entry.node.put("Address", node.address());
+    entry.node.put("TaggedAddresses", node.taggedAddresses());
+    entry.node.put("NodeMeta", ApiEntries.ownMeta(node.meta()));
     for (Object json : entries(services).values()) {
       Service service = ApiEntries.service(json);
       entry.services.put(service.id(), DefinitionWriter.service(service));
     }
-    for (Map<?, ?> json : checks) {
-      if (text(json, "Type").equals("session")) {
+    for (CatalogCheck listed : checks) {
+      if (listed.type().equals("session")) {
         throw new InvalidDefinitionException(
             "its check "
-                + text(json, "CheckID")
+                + listed.id()
                 + " follows a session, so nothing would update it; use an HTTP, TCP or gRPC check");
       }
-      Map<String, @Nullable Object> check = new TreeMap<>(entries(json));
-      check.keySet().retainAll(List.of("CheckID", "Name", "ServiceID", "Status", "Notes"));
-      check.put("Name", text(json, text(json, "Name").isEmpty() ? "CheckID" : "Name"));
-      Map<String, @Nullable Object> definition = entries(json.get("Definition"));
+      var check = new TreeMap<String, @Nullable Object>();
+      check.put("CheckID", listed.id());
+      check.put("Name", listed.name().isEmpty() ? listed.id() : listed.name());
+      check.put("ServiceID", listed.serviceId());
+      check.put("Status", listed.status());
+      check.put("Notes", listed.notes());
+      Map<String, @Nullable Object> definition = entries(listed.definition());
       definition
           .keySet()
           .removeAll(
@@ -112,7 +118,7 @@ record ExternalNodes(Map<String, Entry> nodes, Map<String, String> unsupported) 
                   "AliasService"));
       String normalized = ExternalDefinition.normalize(JsonTrees.toText(definition));
       check.put("Definition", normalized.isEmpty() ? Map.of() : Json.parse(normalized));
-      entry.checks.put(text(json, "CheckID"), check);
+      entry.checks.put(listed.id(), check);
     }
     return entry;
   }

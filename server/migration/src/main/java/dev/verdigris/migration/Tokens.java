@@ -1,7 +1,6 @@
 package dev.verdigris.migration;
 
-import static dev.verdigris.admin.JsonFields.objects;
-import static dev.verdigris.admin.JsonFields.text;
+import static dev.verdigris.admin.JsonFields.elements;
 
 import dev.verdigris.access.Policy;
 import dev.verdigris.access.TokenHash;
@@ -13,7 +12,6 @@ import dev.verdigris.discovery.definition.InvalidDefinitionException;
 import dev.verdigris.json.JsonTrees;
 import java.io.IOException;
 import java.time.Instant;
-import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -35,15 +33,11 @@ record Tokens(Map<String, UserRequest.Replacement> users, Map<String, String> un
 
   static Tokens read(ConsulClient api, ConsulAcls acls, Progress progress) throws IOException {
     var tokens = new Tokens(new TreeMap<>(), new TreeMap<>());
-    for (Map<?, ?> listed : objects(api.get("acl/tokens?consistent"))) {
-      String accessor = text(listed, "AccessorID");
+    for (AclToken listed : elements(api.get("acl/tokens?consistent"), AclToken::fromJson)) {
+      String accessor = listed.accessor();
       boolean isAnonymous = accessor.equals(ANONYMOUS_ACCESSOR);
       String name = isAnonymous ? User.ANONYMOUS : PREFIX + accessor;
-      String expiration = text(listed, "ExpirationTime");
-      Instant expiry =
-          expiration.isEmpty() || expiration.startsWith("0001-")
-              ? null
-              : OffsetDateTime.parse(expiration).toInstant();
+      Instant expiry = listed.expiry();
       if (expiry != null && expiry.isBefore(Instant.now())) {
         continue;
       }
@@ -60,14 +54,11 @@ record Tokens(Map<String, UserRequest.Replacement> users, Map<String, String> un
   }
 
   /// Older releases do not list secrets.
-  private static String secretOf(ConsulClient api, Map<?, ?> listed)
+  private static String secretOf(ConsulClient api, AclToken listed)
       throws IOException, InvalidDefinitionException {
-    Object token =
-        listed.containsKey("SecretID")
-            ? listed
-            : api.get("acl/token/" + ConsulClient.encode(text(listed, "AccessorID")));
-    String secret = text(token, "SecretID");
-    if (secret.equals(ConsulAcls.HIDDEN_SECRET)) {
+    AclToken token = listed.secret() != null ? listed : AclToken.read(api, listed.accessor());
+    String secret = Objects.requireNonNullElse(token.secret(), "");
+    if (token.isSecretHidden()) {
       throw new MigrationException(
           "the Consul token cannot read the secrets of tokens, which needs acl = \"write\"; set"
               + " CONSUL_HTTP_TOKEN to a management token");

@@ -49,7 +49,7 @@ class ConsulAclsTest {
             new ConsulClient(consul.address(), null, ConsulClient.Scope.NONE),
             "dc1",
             allowsByDefault);
-    return acls.policyOf(Json.parse(token.replace('\'', '"')))
+    return acls.policyOf(AclToken.fromJson(Json.parse(token.replace('\'', '"'))))
         .text()
         .lines()
         .map(String::strip)
