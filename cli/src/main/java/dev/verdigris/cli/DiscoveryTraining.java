@@ -26,9 +26,9 @@ final class DiscoveryTraining {
       throws IOException, InterruptedException {
     String service = "s" + owner.consulApi();
     String lookup = "GET /v1/health/service/" + service + "?passing&stale&wait=1s&index=";
+    var dns = new ServiceResolver(new InetSocketAddress(LOOPBACK, watcher.dns()), service);
     try (var reports = new Connection(owner.consulApi());
-        var watch = new Connection(watcher.consulApi());
-        var dns = new ServiceResolver(new InetSocketAddress(LOOPBACK, watcher.dns()), service)) {
+        var watch = new Connection(watcher.consulApi())) {
       reports.send(
           "PUT /v1/agent/service/register",
           """

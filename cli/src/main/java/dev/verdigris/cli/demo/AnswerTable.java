@@ -73,21 +73,20 @@ final class AnswerTable {
   long awaitAnswer(NodeProcess node, Set<Integer> expected, String event)
       throws IOException, InterruptedException {
     long deadline = System.nanoTime() + TIMEOUT.toNanos();
-    try (var resolver = new ServiceResolver(node.dns(), service)) {
-      while (true) {
-        Set<Integer> ports = resolver.ports();
-        long now = System.nanoTime();
-        if (ports.equals(expected)) {
-          return now;
-        }
-        node.requireRunning();
-        if (now - deadline > 0) {
-          throw node.failed(
-              "returns the ports %s instead of %s, %s s after the event \"%s\""
-                  .formatted(ports, expected, TIMEOUT.toSeconds(), event));
-        }
-        Thread.sleep(POLL_INTERVAL);
+    var resolver = new ServiceResolver(node.dns(), service);
+    while (true) {
+      Set<Integer> ports = resolver.ports();
+      long now = System.nanoTime();
+      if (ports.equals(expected)) {
+        return now;
       }
+      node.requireRunning();
+      if (now - deadline > 0) {
+        throw node.failed(
+            "returns the ports %s instead of %s, %s s after the event \"%s\""
+                .formatted(ports, expected, TIMEOUT.toSeconds(), event));
+      }
+      Thread.sleep(POLL_INTERVAL);
     }
   }
 

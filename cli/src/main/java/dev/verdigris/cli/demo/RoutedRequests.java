@@ -27,14 +27,13 @@ record RoutedRequests(int sent, int failed, boolean hasChanged) {
     int sent = 0;
     int failed = 0;
     boolean hasChanged = false;
-    try (var resolver = new ServiceResolver(node.dns(), service)) {
-      do {
-        Set<Integer> ports = resolver.ports();
-        hasChanged |= !ports.equals(expectedPorts);
-        failed += succeeds(ports.stream().sorted().toList(), sent++) ? 0 : 1;
-        Thread.sleep(INTERVAL);
-      } while (!isDone.getAsBoolean());
-    }
+    var resolver = new ServiceResolver(node.dns(), service);
+    do {
+      Set<Integer> ports = resolver.ports();
+      hasChanged |= !ports.equals(expectedPorts);
+      failed += succeeds(ports.stream().sorted().toList(), sent++) ? 0 : 1;
+      Thread.sleep(INTERVAL);
+    } while (!isDone.getAsBoolean());
     return new RoutedRequests(sent, failed, hasChanged);
   }
 

@@ -150,10 +150,9 @@ class DevclusterCommandTest {
       assertThat(cli.execute(register)).as(cli.err()).isZero();
       var dns =
           new InetSocketAddress("127.0.0.1", Integer.parseInt(run.find("dig \\S+ -p (\\d+)")));
-      try (var resolver = new ServiceResolver(dns, "web")) {
-        assertThat(Polling.until(() -> resolver.ports().contains(9000), POLL_INTERVAL, TIMEOUT))
-            .isTrue();
-      }
+      var resolver = new ServiceResolver(dns, "web");
+      assertThat(Polling.until(() -> resolver.ports().contains(9000), POLL_INTERVAL, TIMEOUT))
+          .isTrue();
       run.stop();
     }
   }

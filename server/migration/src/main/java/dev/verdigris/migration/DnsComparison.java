@@ -36,13 +36,13 @@ final class DnsComparison {
     }
   }
 
-  private final DnsClient consul;
-  private final DnsClient node;
+  private final DnsEndpoint consul;
+  private final DnsEndpoint node;
   private final AgentDns settings;
   private final boolean aclsHideNames;
   private final Set<Question> questions = new LinkedHashSet<>();
 
-  DnsComparison(DnsClient consul, DnsClient node, AgentDns settings, boolean aclsHideNames) {
+  DnsComparison(DnsEndpoint consul, DnsEndpoint node, AgentDns settings, boolean aclsHideNames) {
     this.consul = consul;
     this.node = node;
     this.settings = settings;

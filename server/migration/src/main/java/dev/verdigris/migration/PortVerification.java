@@ -81,8 +81,8 @@ final class PortVerification {
     String name = agent.name() + ".node." + AgentDns.read(agent, move.files()).domain();
     int type = agent.address().contains(":") ? Type.AAAA : Type.A;
     for (InetSocketAddress each : agent.reachableAt("DNSAddrs")) {
-      all.add(dns("DNS over UDP at " + AddressText.of(each), DnsClient.udp(each), name, type));
-      all.add(dns("DNS over TCP at " + AddressText.of(each), DnsClient.tcp(each), name, type));
+      all.add(dns("DNS over UDP at " + AddressText.of(each), DnsEndpoint.udp(each), name, type));
+      all.add(dns("DNS over TCP at " + AddressText.of(each), DnsEndpoint.tcp(each), name, type));
     }
     var served = new ArrayList<Endpoint>();
     for (Endpoint each : concurrently(all, Endpoint::withoutFailingTests)) {
@@ -115,7 +115,7 @@ final class PortVerification {
         List.of(showsHost, () -> api.get("status/leader"), connects));
   }
 
-  private static Endpoint dns(String label, DnsClient client, String name, int type) {
+  private static Endpoint dns(String label, DnsEndpoint client, String name, int type) {
     Test showsHost =
         () -> {
           Message response = client.ask(name, type);

@@ -144,8 +144,8 @@ final class Rehearsal {
     }
     var dns =
         new DnsComparison(
-            DnsClient.tcp(servers.getFirst()),
-            DnsClient.of(move.node()),
+            DnsEndpoint.tcp(servers.getFirst()),
+            DnsEndpoint.of(move.node()),
             AgentDns.read(agent, move.files()),
             aclsHideNames);
     dns.addNode(agent.name());

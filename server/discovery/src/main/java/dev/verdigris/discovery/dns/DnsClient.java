@@ -16,13 +16,32 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /// Sends one query to one server, with a random ID and on a socket of its own, so from a random port.
-final class DnsClient {
+public final class DnsClient {
   /// More than any `dns_udp_max_bytes`, so that a datagram that was cut off is never relayed.
   private static final int RECEIVE_BUFFER_BYTES = DnsSection.UDP_BYTES_LIMIT + 1;
 
   private static final SecureRandom RANDOM = new SecureRandom();
 
   private DnsClient() {}
+
+  /// Sends a query in wire format over UDP, and returns the response. It neither retries nor falls back to TCP.
+  public static byte[] exchangeOverUdp(InetSocketAddress server, byte[] query, Duration timeout)
+      throws IOException {
+    return exchange(server, query, Transport.UDP, timeout);
+  }
+
+  /// Does the same over TCP.
+  public static byte[] exchangeOverTcp(InetSocketAddress server, byte[] query, Duration timeout)
+      throws IOException {
+    return exchange(server, query, Transport.TCP, timeout);
+  }
+
+  private static byte[] exchange(
+      InetSocketAddress server, byte[] query, Transport transport, Duration timeout)
+      throws IOException {
+    var request = new WireMessage(query);
+    return exchange(server, request, transport, timeout).toBytes(request.id());
+  }
 
   /// Blocks until the response arrives. On a virtual thread, an interrupt closes the socket.
   ///
