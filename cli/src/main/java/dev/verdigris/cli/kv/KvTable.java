@@ -6,6 +6,7 @@ import dev.verdigris.client.RowSink;
 import dev.verdigris.client.Statement;
 import dev.verdigris.client.VerdigrisClient;
 import dev.verdigris.discovery.consulapi.kv.KvStore;
+import dev.verdigris.discovery.consulapi.kv.KvWrites;
 import dev.verdigris.discovery.definition.Json;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -22,11 +23,6 @@ record KvTable(VerdigrisClient client) {
 
   private static final String WITH_KEY = " FROM discovery_kv WHERE key = ?1";
   private static final String SELECT = "SELECT key, hex(value), CAST(flags AS INTEGER)";
-  private static final String UPSERT =
-      """
-      INSERT INTO discovery_kv (key, value, flags) VALUES (?, unhex(?), ?)
-      ON CONFLICT (key) DO UPDATE SET value = excluded.value, flags = excluded.flags
-      """;
 
   Optional<KvEntry> get(String key) {
     var found = new ArrayList<KvEntry>();
@@ -53,7 +49,10 @@ record KvTable(VerdigrisClient client) {
             .map(
                 each ->
                     Statement.of(
-                        UPSERT, each.key(), HexFormat.of().formatHex(each.value()), each.flags()))
+                        KvWrites.PUT_HEX,
+                        each.key(),
+                        HexFormat.of().formatHex(each.value()),
+                        each.flags()))
             .toList());
   }
 
@@ -78,13 +77,13 @@ record KvTable(VerdigrisClient client) {
     return 1
         - transact(
                 List.of(
-                    Statement.of("INSERT OR IGNORE INTO discovery_kv (key) VALUES (?)", key),
-                    Statement.of("DELETE" + WITH_KEY, key)))
+                    Statement.of(KvWrites.INSERT_IF_ABSENT, key),
+                    Statement.of(KvWrites.DELETE_KEY, key)))
             .getFirst();
   }
 
   long deletePrefix(String prefix) {
-    return transact(List.of(Statement.of("DELETE" + WITH_PREFIX, prefix))).getFirst();
+    return transact(List.of(Statement.of(KvWrites.DELETE_PREFIX, prefix))).getFirst();
   }
 
   private static KvEntry entry(List<@Nullable Object> row) {

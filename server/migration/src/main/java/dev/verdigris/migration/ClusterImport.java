@@ -1,6 +1,7 @@
 package dev.verdigris.migration;
 
 import dev.verdigris.consul.ConsulClient;
+import dev.verdigris.discovery.consulapi.kv.KvStore;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -57,10 +58,10 @@ final class ClusterImport {
       recorded.put(kind, ImportLedger.read(node, kind));
     }
     Keys keys = Keys.read(consul.api(), excluded, progress);
-    if (keys.inConsul().size() > Keys.KEYS_MAX) {
+    if (keys.inConsul().size() > KvStore.KEYS_MAX) {
       throw new MigrationException(
           "Consul has %d keys, but the limit is %d; leave some out with `verdigris consul import --exclude PREFIX`"
-              .formatted(keys.inConsul().size(), Keys.KEYS_MAX));
+              .formatted(keys.inConsul().size(), KvStore.KEYS_MAX));
     }
     Set<String> hosts = node.hosts();
     List<Dataset> others = readOthers(consul.api(), hosts, acls, progress);

@@ -1,13 +1,14 @@
 package dev.verdigris.migration;
 
+import static dev.verdigris.admin.JsonFields.elements;
 import static dev.verdigris.admin.JsonFields.number;
-import static dev.verdigris.admin.JsonFields.objects;
 import static dev.verdigris.admin.JsonFields.text;
 
 import dev.verdigris.client.Statement;
 import dev.verdigris.consul.ConsulClient;
 import dev.verdigris.consul.ConsulException;
 import dev.verdigris.discovery.consulapi.kv.KvStore;
+import dev.verdigris.discovery.consulapi.kv.KvWrites;
 import dev.verdigris.json.JsonTrees;
 import java.io.IOException;
 import java.net.HttpURLConnection;
@@ -42,11 +43,6 @@ record Keys(
     implements Dataset {
   static final String KIND = "key";
 
-  /// The limits of the node's Consul API.
-  static final int KEYS_MAX = 100_000;
-
-  private static final int VALUE_BYTES_MAX = 512 << 10;
-
   private static final int BATCH_KEYS = 1_000;
   private static final int BATCH_CHARS = 1 << 20;
   private static final String ALL = "kv/?recurse&consistent";
@@ -74,7 +70,7 @@ record Keys(
       if (key.length() > KvStore.KEY_CHARS_MAX || key.indexOf('\0') >= 0) {
         return "a key may have 1,024 characters, and no NUL character";
       }
-      return hex.length() / 2 > VALUE_BYTES_MAX ? "its value is larger than 512 KiB" : null;
+      return hex.length() / 2 > KvStore.VALUE_BYTES_MAX ? "its value is larger than 512 KiB" : null;
     }
 
     String hash() {
@@ -163,11 +159,7 @@ record Keys(
               plan.deletes(),
               outcomes);
       outcomes.commit(
-          Statement.of(
-              "DELETE FROM discovery_kv WHERE key IN (SELECT value FROM json_each(?))",
-              JsonTrees.toText(due.keySet())),
-          due,
-          List.of());
+          Statement.of(KvWrites.DELETE_ALL, JsonTrees.toText(due.keySet())), due, List.of());
     }
   }
 
@@ -182,13 +174,7 @@ record Keys(
             .map(each -> List.<Object>of(each.key, each.hex, each.flags))
             .toList();
     outcomes.commit(
-        Statement.of(
-            """
-            INSERT INTO discovery_kv (key, value, flags)
-            SELECT j.value ->> 0, unhex(j.value ->> 1), j.value ->> 2 FROM json_each(?) j WHERE true
-            ON CONFLICT DO UPDATE SET value = excluded.value, flags = excluded.flags
-            """,
-            JsonTrees.toText(rows)),
+        Statement.of(KvWrites.PUT_ALL, JsonTrees.toText(rows)),
         due,
         due.keySet().stream().filter(key -> !"".equals(plan.writes().get(key))).toList());
   }
@@ -236,13 +222,12 @@ record Keys(
 
   private void copyToConsul(LocalNode node, String key, Outcomes outcomes) throws IOException {
     String path = "kv/" + ConsulClient.encode(key);
-    List<Map<?, ?>> theirs = objects(consul.find(path + "?consistent"));
+    InConsul theirs = readFromConsul(path);
     var ours = new ArrayList<Entry>();
     node.query(Statement.of(SELECT + " WHERE key = ?", key), row -> ours.add(Entry.ofRow(row)));
-    boolean isDone = Objects.equals(hashOf(theirs), inConsul.get(key));
+    boolean isDone = Objects.equals(theirs.hash, inConsul.get(key));
     if (isDone) {
-      String conditional =
-          path + "?cas=" + (theirs.isEmpty() ? 0 : number(theirs.getFirst(), "ModifyIndex"));
+      String conditional = path + "?cas=" + theirs.modifyIndex;
       Object result =
           ours.isEmpty()
               ? consul.send("DELETE", conditional, null)
@@ -254,14 +239,21 @@ record Keys(
     }
     String hash = ours.isEmpty() ? null : ours.getFirst().hash();
     // Another import may have written the same value.
-    if (isDone || Objects.equals(hash, hashOf(objects(consul.find(path + "?consistent"))))) {
+    if (isDone || Objects.equals(hash, readFromConsul(path).hash)) {
       outcomes.copied(key, hash);
     } else {
       outcomes.conflicted(key, "it was written in Consul during the import");
     }
   }
 
-  private static @Nullable String hashOf(List<Map<?, ?>> response) {
-    return response.isEmpty() ? null : Entry.of(response.getFirst()).hash();
+  /// The state of one key in Consul. An absent key has no hash, and the index 0.
+  private record InConsul(@Nullable String hash, long modifyIndex) {}
+
+  private InConsul readFromConsul(String path) throws IOException {
+    List<InConsul> found =
+        elements(
+            consul.find(path + "?consistent"),
+            each -> new InConsul(Entry.of(each).hash(), number(each, "ModifyIndex")));
+    return found.isEmpty() ? new InConsul(null, 0) : found.getFirst();
   }
 }

@@ -10,6 +10,7 @@ import static dev.verdigris.admin.JsonFields.texts;
 
 import dev.verdigris.consul.ConsulClient;
 import dev.verdigris.consul.ConsulException;
+import dev.verdigris.discovery.consulapi.kv.KvStore;
 import dev.verdigris.discovery.definition.Probe;
 import java.io.IOException;
 import java.net.HttpURLConnection;
@@ -76,10 +77,10 @@ final class MoveCheck {
 
   private void checkKeys(Keys keys) {
     count(keys);
-    if (keys.inConsul().size() > Keys.KEYS_MAX) {
+    if (keys.inConsul().size() > KvStore.KEYS_MAX) {
       found
           .decisions()
-          .add("there are more than " + Keys.KEYS_MAX + " keys; import with --exclude PREFIX");
+          .add("there are more than " + KvStore.KEYS_MAX + " keys; import with --exclude PREFIX");
     }
     if (keys.inConsul().keySet().stream().anyMatch(key -> key.endsWith("core/keyring"))) {
       addLoss(

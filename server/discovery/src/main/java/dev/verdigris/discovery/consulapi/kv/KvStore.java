@@ -49,14 +49,6 @@ public final class KvStore implements AutoCloseable {
   private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
   private static final int KEYS_PER_BATCH_MAX = 1000;
   private static final String IN_RANGE = " FROM " + TABLE + " WHERE key BETWEEN ?1 AND ?2";
-  private static final String UPSERT =
-      "INSERT INTO "
-          + TABLE
-          + " (key, value, flags) VALUES (?1, ?2, ?3) ON CONFLICT (key) DO UPDATE SET value = ?2,"
-          + " flags = ?3";
-
-  private static final String INSERT_IF_ABSENT =
-      "INSERT OR IGNORE INTO " + TABLE + " (key) VALUES (?1)";
 
   /// A stored key.
   ///
@@ -202,18 +194,19 @@ public final class KvStore implements AutoCloseable {
   private static void write(Function<String, Statement> prepare, KvChange change) {
     switch (change) {
       case KvChange.Put(String key, byte[] value, long flags) -> {
-        try (Statement upsert = prepare.apply(UPSERT)) {
+        try (Statement upsert = prepare.apply(KvWrites.PUT)) {
           upsert.bindText(1, key).bindBlob(2, value).bindLong(3, flags).run();
         }
       }
       case KvChange.Delete(KeyRange range) -> {
         if (!range.isPrefix()) {
-          try (Statement insert = prepare.apply(INSERT_IF_ABSENT)) {
+          try (Statement insert = prepare.apply(KvWrites.INSERT_IF_ABSENT)) {
             insert.bindText(1, range.key()).run();
           }
         }
-        try (Statement delete = prepare.apply("DELETE" + IN_RANGE)) {
-          bind(delete, range).run();
+        try (Statement delete =
+            prepare.apply(range.isPrefix() ? KvWrites.DELETE_PREFIX : KvWrites.DELETE_KEY)) {
+          delete.bindTextUtf8(1, range.key().getBytes(StandardCharsets.UTF_8)).run();
         }
       }
     }
