@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Objects;
 import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
@@ -137,7 +136,7 @@ final class EventStream implements AutoCloseable {
   /// Waits for the next event.
   ///
   /// @return the event, or null if the node ended the response normally
-  @Nullable Map<?, ?> next() throws IOException {
+  @Nullable StreamEvent next() throws IOException {
     SharedStream.Cursor shared = cursor;
     if (shared != null) {
       return shared.next();
@@ -147,7 +146,7 @@ final class EventStream implements AutoCloseable {
         // Creating the parser reads the first bytes, so this call blocks until they arrive.
         events = Json.smallBufferParser(Objects.requireNonNull(response).body());
       }
-      return events.nextToken() == null ? null : Json.asMap(JsonTree.read(events));
+      return events.nextToken() == null ? null : StreamEvent.fromJson(JsonTree.read(events));
     } catch (JacksonException parseError) {
       throw new IOException(parseError.getOriginalMessage(), parseError);
     }

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -177,9 +176,9 @@ final class ReconnectingStream implements AutoCloseable {
   ///
   /// @return the event, or null if the stream failed, in which case the next [#awaitOpen]
   ///     reconnects
-  @Nullable Map<?, ?> next(EventStream source) {
+  @Nullable StreamEvent next(EventStream source) {
     try {
-      Map<?, ?> event = source.next();
+      StreamEvent event = source.next();
       if (event == null) {
         handleFailure("the node ended the stream");
       }

@@ -3,8 +3,6 @@ package dev.verdigris.client;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.HashSet;
-import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
@@ -26,8 +24,8 @@ final class SharedStream implements Runnable {
   /// @param event the event; null for the start and end markers
   /// @param changeId the ID of the latest change up to and including this event
   private record Entry(
-      @Nullable Map<?, ?> event, long changeId, long number, AtomicReference<Entry> next) {
-    Entry(@Nullable Map<?, ?> event, long change, long number) {
+      @Nullable StreamEvent event, long changeId, long number, AtomicReference<Entry> next) {
+    Entry(@Nullable StreamEvent event, long change, long number) {
       this(event, change, number, new AtomicReference<>());
     }
   }
@@ -64,7 +62,7 @@ final class SharedStream implements Runnable {
     }
 
     /// Behaves like [EventStream#next].
-    @Nullable Map<?, ?> next() throws IOException {
+    @Nullable StreamEvent next() throws IOException {
       while (true) {
         Entry current = position.get();
         if (current == null) {
@@ -83,7 +81,7 @@ final class SharedStream implements Runnable {
           }
           return null;
         } else if (position.compareAndSet(current, next)
-            && (next.changeId > afterChangeId || !next.event.containsKey("change"))) {
+            && (next.changeId > afterChangeId || !(next.event instanceof StreamEvent.Change))) {
           return next.event;
         }
       }
@@ -141,7 +139,7 @@ final class SharedStream implements Runnable {
   @Override
   public void run() {
     try {
-      for (Map<?, ?> event = source.next(); event != null; event = source.next()) {
+      for (StreamEvent event = source.next(); event != null; event = source.next()) {
         publish(event);
       }
     } catch (IOException readError) {
@@ -153,7 +151,7 @@ final class SharedStream implements Runnable {
   }
 
   /// @param event the event, or null at the end of the stream
-  private synchronized void publish(@Nullable Map<?, ?> event) {
+  private synchronized void publish(@Nullable StreamEvent event) {
     isClosed |= event == null;
     var entry = new Entry(event, changeId(event, last.changeId), last.number + 1);
     last.next.set(entry);
@@ -167,12 +165,9 @@ final class SharedStream implements Runnable {
     }
   }
 
-  private static long changeId(@Nullable Map<?, ?> event, long previousId) {
-    return event != null
-            && event.get("change") instanceof List<?> change
-            && change.size() >= 4
-            && change.get(3) instanceof Long id
-        ? id
+  private static long changeId(@Nullable StreamEvent event, long previousId) {
+    return event instanceof StreamEvent.Change change && change.changeId() != StreamEvent.UNKNOWN
+        ? change.changeId()
         : previousId;
   }
 }

@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// Only one thread may iterate, but any thread may call [#close] and [#position].
 public final class Subscription implements Iterable<LiveEvent>, AutoCloseable {
   private static final String PATH = "/v1/subscriptions";
-  private static final long UNKNOWN = -1;
+  private static final long UNKNOWN = StreamEvent.UNKNOWN;
 
   /// The number of consecutive stream errors, with no progress between them, after which the
   /// subscription fails. After the second error it restarts from the initial rows.
@@ -140,7 +139,7 @@ public final class Subscription implements Iterable<LiveEvent>, AutoCloseable {
         advanceTo(change.changeId(), stream);
         return change;
       }
-      Map<?, ?> event = connection.next(stream);
+      StreamEvent event = connection.next(stream);
       LiveEvent decoded = event == null ? null : handleEvent(event, stream);
       if (decoded != null) {
         return decoded;
@@ -149,50 +148,53 @@ public final class Subscription implements Iterable<LiveEvent>, AutoCloseable {
   }
 
   /// @return the event to deliver, or null if there is nothing to deliver
-  private @Nullable LiveEvent handleEvent(Map<?, ?> event, EventStream stream) {
-    if (event.get("columns") instanceof List<?> names) {
+  private @Nullable LiveEvent handleEvent(StreamEvent event, EventStream stream) {
+    if (event instanceof StreamEvent.Columns columns) {
       position = null;
       isLoading = true;
-      return new LiveEvent.Start(names.stream().map(String::valueOf).toList());
-    }
-    if (event.get("row") instanceof List<?> row) {
+      return new LiveEvent.Start(columns.names());
+    } else if (event instanceof StreamEvent.Row row) {
       return new LiveEvent.Row(
-          number(row.get(0)), new LiveValues(Json.values(row.get(1)), sortKey(row, 2)));
-    }
-    if (event.get("eoq") instanceof Map<?, ?> end) {
-      lastChange = number(end.get("change_id"));
+          row.rowId(), new LiveValues(Json.values(row.values()), row.sortKey()));
+    } else if (event instanceof StreamEvent.EndOfQuery end) {
+      lastChange = end.changeId();
       return hasBatches ? null : endBatch(stream);
-    }
-    if (event.containsKey("eob")) {
+    } else if (event instanceof StreamEvent.EndOfBatch) {
       return endBatch(stream);
-    }
-    if (event.get("change") instanceof List<?> change && change.size() >= 4) {
-      long changeId = number(change.get(3));
-      if (lastChange != UNKNOWN && changeId != lastChange + 1) {
-        fail(
-            new ClientException(
-                200, "expected change " + (lastChange + 1) + " but received change " + changeId));
-        return null;
-      }
-      lastChange = changeId;
-      var values =
-          new LiveValues(
-              stream.isShared() ? Json.copyValues(change.get(2)) : Json.values(change.get(2)),
-              sortKey(change, 4));
-      var decoded =
-          new LiveEvent.Change(kind(change.get(0)), number(change.get(1)), values, changeId);
-      if (!hasBatches) {
-        advanceTo(changeId, stream);
-      } else if (!isLoading) {
-        batch.add(decoded);
-        return null;
-      }
-      return decoded;
-    }
-    if (event.containsKey("error")) {
-      fail(ClientException.decode(200, event.get("error")));
+    } else if (event instanceof StreamEvent.Change change) {
+      return handleChange(change, stream);
+    } else if (event instanceof StreamEvent.Failure failure) {
+      fail(ClientException.decode(200, failure.error()));
     }
     return null; // also ignores event types that newer nodes may add
+  }
+
+  private @Nullable LiveEvent handleChange(StreamEvent.Change change, EventStream stream) {
+    long changeId = change.changeId();
+    if (lastChange != UNKNOWN && changeId != lastChange + 1) {
+      fail(
+          new ClientException(
+              200, "expected change " + (lastChange + 1) + " but received change " + changeId));
+      return null;
+    }
+    lastChange = changeId;
+    var values =
+        new LiveValues(
+            stream.isShared() ? Json.copyValues(change.values()) : Json.values(change.values()),
+            change.sortKey());
+    var decoded =
+        new LiveEvent.Change(
+            LiveEvent.Kind.valueOf(change.kind().toUpperCase(Locale.ROOT)),
+            change.rowId(),
+            values,
+            changeId);
+    if (!hasBatches) {
+      advanceTo(changeId, stream);
+    } else if (!isLoading) {
+      batch.add(decoded);
+      return null;
+    }
+    return decoded;
   }
 
   private @Nullable LiveEvent endBatch(EventStream stream) {
@@ -207,10 +209,6 @@ public final class Subscription implements Iterable<LiveEvent>, AutoCloseable {
       batch.clear();
     }
     return null;
-  }
-
-  private static String sortKey(List<?> event, int index) {
-    return event.size() > index ? String.valueOf(event.get(index)) : "";
   }
 
   private void advanceTo(long changeId, EventStream stream) {
@@ -232,13 +230,5 @@ public final class Subscription implements Iterable<LiveEvent>, AutoCloseable {
       position = null;
     }
     connection.handleFailure(String.valueOf(error.getMessage()));
-  }
-
-  private static long number(@Nullable Object json) {
-    return json instanceof Long number ? number : UNKNOWN;
-  }
-
-  private static LiveEvent.Kind kind(@Nullable Object json) {
-    return LiveEvent.Kind.valueOf(String.valueOf(json).toUpperCase(Locale.ROOT));
   }
 }

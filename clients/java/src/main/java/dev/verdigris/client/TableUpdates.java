@@ -5,7 +5,6 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// A stream of the primary keys of the rows that change in one table.
@@ -54,19 +53,14 @@ public final class TableUpdates implements Iterable<TableEvent>, AutoCloseable {
         needsStartEvent = false;
         return new TableEvent.Start();
       }
-      Map<?, ?> event = connection.next(stream);
-      if (event == null) {
-        continue;
-      }
-      if (event.get("notify") instanceof List<?> change && change.size() == 2) {
+      StreamEvent event = connection.next(stream);
+      if (event instanceof StreamEvent.Notification change) {
         connection.markHealthy();
-        List<@Nullable Object> key = Json.values(change.get(1));
-        return "delete".equals(change.get(0))
-            ? new TableEvent.Deleted(key)
-            : new TableEvent.Changed(key);
+        List<@Nullable Object> key = Json.values(change.key());
+        return change.isDeletion() ? new TableEvent.Deleted(key) : new TableEvent.Changed(key);
       }
-      if (event.containsKey("error")) {
-        connection.handleFailure(String.valueOf(event.get("error")));
+      if (event instanceof StreamEvent.Failure failure) {
+        connection.handleFailure(String.valueOf(failure.error()));
       }
     }
   }

@@ -240,18 +240,16 @@ public final class VerdigrisClient {
     try (body;
         JsonParser json = Json.parser(body)) {
       while (json.nextToken() != null) {
-        Map<?, ?> event = Json.asMap(JsonTree.read(json));
-        if (event.containsKey("columns")) {
-          sink.columns(strings(event.get("columns")));
-        } else if (event.containsKey("row")) {
-          sink.row(Json.values(Json.asList(event.get("row")).get(1)));
-        } else if (event.containsKey("error")) {
-          throw ClientException.decode(200, event.get("error"));
-        } else if (event.containsKey("eoq")) {
+        StreamEvent event = StreamEvent.fromJson(JsonTree.read(json));
+        if (event instanceof StreamEvent.Columns columns) {
+          sink.columns(columns.names());
+        } else if (event instanceof StreamEvent.Row row) {
+          sink.row(Json.values(row.values()));
+        } else if (event instanceof StreamEvent.Failure failure) {
+          throw ClientException.decode(200, failure.error());
+        } else if (event instanceof StreamEvent.EndOfQuery end) {
           readToEnd(json);
-          return Json.asMap(event.get("eoq")).get("time") instanceof Number seconds
-              ? seconds.doubleValue()
-              : 0;
+          return end.seconds();
         }
       }
       throw ClientException.of(
