@@ -9,7 +9,6 @@ import dev.verdigris.node.runtime.NodeContext;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 
 /// The data of the activity view: running statements and live queries.
 record ActivityEndpoints(NodeContext node) {
@@ -32,28 +31,26 @@ record ActivityEndpoints(NodeContext node) {
     return new CancelReply(node.store().statements().cancel(parameters.number("id")));
   }
 
-  Map<String, Object> liveQueries() {
+  LiveQueriesView liveQueries() {
     List<LiveInfo> all = node.liveQueries().list();
-    return Map.of(
-        "total",
+    return new LiveQueriesView(
         all.size(),
-        "queries",
         all.stream()
             .sorted(Comparator.comparingDouble(LiveInfo::costMillisPerSecond).reversed())
             .limit(LIVE_QUERIES_MAX)
-            .map(ActivityEndpoints::json)
+            .map(ActivityEndpoints::describe)
             .toList());
   }
 
-  private static Map<String, Object> json(LiveInfo query) {
-    return Map.of(
-        "id", query.id().toString(),
-        "sql", Texts.truncate(query.sql(), SQL_CHARS_MAX),
-        "strategy", query.strategy().name().toLowerCase(Locale.ROOT),
-        "reason", query.reason(),
-        "rows", query.rows(),
-        "changes", query.lastChange(),
-        "subscribers", query.subscribers(),
-        "cost_ms_per_second", query.costMillisPerSecond());
+  private static LiveQueriesView.Query describe(LiveInfo query) {
+    return new LiveQueriesView.Query(
+        query.id().toString(),
+        Texts.truncate(query.sql(), SQL_CHARS_MAX),
+        query.strategy().name().toLowerCase(Locale.ROOT),
+        query.reason(),
+        query.rows(),
+        query.lastChange(),
+        query.subscribers(),
+        query.costMillisPerSecond());
   }
 }

@@ -89,45 +89,42 @@ final class ClusterEndpoints {
   }
 
   /// Returns the other members, and the peers that this node cannot reach.
-  Map<String, Object> members() throws InterruptedException {
+  MembersView members() throws InterruptedException {
     ProtocolSample sample = node.protocolSample();
     var behind = new HashMap<ActorId, PeerLag.@Nullable Behind>();
     sample.peersBehind().forEach(peer -> behind.put(peer.actor(), peer.behind()));
     var missing = new HashMap<ActorId, Long>();
     sample.lag().actors().forEach(each -> missing.put(each.actor(), each.versions()));
     Map<ActorId, ActorVersions> versions = node.store().versionVector();
-    var hostStates = new HashMap<ActorId, Map<String, Object>>();
+    var hostStates = new HashMap<ActorId, MembersView.Host>();
     for (HostState host : hosts.get()) {
       if (host.actor() != null && !host.state().equals("alive")) {
         hostStates.put(
-            host.actor(), Map.of("state", host.state(), "since", host.since().toEpochMilli()));
+            host.actor(), new MembersView.Host(host.state(), host.since().toEpochMilli()));
       }
     }
-    var members = new ArrayList<Map<String, @Nullable Object>>();
+    var members = new ArrayList<MembersView.Member>();
     for (MemberView member : node.hosts()) {
       ActorId actor = member.identity().actor();
       PeerLag.Behind lag = behind.get(actor);
-      var json = new LinkedHashMap<String, @Nullable Object>();
-      json.put("actor_id", actor.toUuidString());
-      json.put("address", member.identity().address().toString());
-      json.put("state", member.liveness().name().toLowerCase(Locale.ROOT));
-      json.put("host", hostStates.get(actor));
-      json.put("rtt_ms", median(member.roundTrips()));
-      json.put("head", head(versions, actor));
-      json.put("missing_versions", missing.getOrDefault(actor, 0L));
-      json.put("behind_versions", lag == null ? null : lag.versions());
-      json.put("report_age_ms", lag == null ? null : millis(lag.reportAge()));
-      members.add(json);
+      members.add(
+          new MembersView.Member(
+              actor.toUuidString(),
+              member.identity().address().toString(),
+              member.liveness().name().toLowerCase(Locale.ROOT),
+              hostStates.get(actor),
+              median(member.roundTrips()),
+              head(versions, actor),
+              missing.getOrDefault(actor, 0L),
+              lag == null ? null : lag.versions(),
+              lag == null ? null : millis(lag.reportAge())));
     }
-    return Map.of(
-        "members",
-        members,
-        "unreachable",
-        node.unreachablePeers().stream().map(ClusterEndpoints::json).toList());
+    return new MembersView(
+        members, node.unreachablePeers().stream().map(ClusterEndpoints::describe).toList());
   }
 
-  private static Map<String, Object> json(UnreachableTarget peer) {
-    return Map.of("address", peer.target(), "reason", peer.reason(), "ms", millis(peer.duration()));
+  private static MembersView.Unreachable describe(UnreachableTarget peer) {
+    return new MembersView.Unreachable(peer.target(), peer.reason(), millis(peer.duration()));
   }
 
   private static @Nullable Double median(List<Duration> samples) {

@@ -69,17 +69,12 @@ final class ConsoleComponent implements Component<ConsoleConfig> {
         route("live-queries", Role.ADMIN, (_, _) -> activity.liveQueries()));
   }
 
-  private Map<String, Object> session(Identity user) {
-    return Map.of(
-        "user",
+  private SessionView session(Identity user) {
+    return new SessionView(
         user.name(),
-        "role",
         user.role().name().toLowerCase(Locale.ROOT),
-        "version",
         context.version(),
-        "has_discovery",
         context.webRoutes().stream().anyMatch(each -> each.path().startsWith("/v1/discovery/")),
-        "may_write_keys",
         user.hasRole(Role.WRITE) && user.mayWriteTable("discovery_kv"));
   }
 

@@ -31,7 +31,7 @@ record DataEndpoints(Store store) {
   private record Relation(String name, String type, List<String> statements) {}
 
   /// Returns the tables and views that the user may read, by name.
-  List<Map<String, Object>> tables(Identity user) {
+  List<TableView> tables(Identity user) {
     var replicated = new HashMap<String, List<String>>();
     for (SchemaView.Table table : store.schemaView().tables()) {
       replicated.put(table.name(), table.statements());
@@ -39,19 +39,15 @@ record DataEndpoints(Store store) {
     return store.query(
         Deadline.after(TIMEOUT),
         session -> {
-          var tables = new ArrayList<Map<String, Object>>();
+          var tables = new ArrayList<TableView>();
           for (Relation relation : relations(session)) {
             if (!user.isLimitedToTables() || mayRead(session, user, relation.name())) {
               List<String> statements = replicated.get(relation.name());
               tables.add(
-                  Map.of(
-                      "name",
+                  new TableView(
                       relation.name(),
-                      "kind",
                       statements != null ? "replicated" : relation.type(),
-                      "columns",
                       columns(session, relation.name()),
-                      "statements",
                       statements != null ? statements : relation.statements()));
             }
           }
@@ -101,21 +97,21 @@ record DataEndpoints(Store store) {
   }
 
   /// Returns no columns for a view whose tables are missing. Querying it shows the reason.
-  private static List<Map<String, @Nullable Object>> columns(QuerySession session, String table) {
-    var columns = new ArrayList<Map<String, @Nullable Object>>();
+  private static List<TableView.Column> columns(QuerySession session, String table) {
+    var columns = new ArrayList<TableView.Column>();
     try (Statement rows =
         session.prepare(
             "SELECT name, type, \"notnull\", dflt_value, pk FROM pragma_table_xinfo(?)"
                 + " WHERE hidden <> 1")) {
       rows.bindText(1, table);
       while (rows.step()) {
-        var json = new LinkedHashMap<String, @Nullable Object>();
-        json.put("name", rows.columnText(0));
-        json.put("type", rows.columnText(1));
-        json.put("not_null", rows.columnLong(2) != 0);
-        json.put("default", rows.columnText(3));
-        json.put("key_position", rows.columnLong(4));
-        columns.add(json);
+        columns.add(
+            new TableView.Column(
+                rows.columnText(0),
+                rows.columnText(1),
+                rows.columnLong(2) != 0,
+                rows.columnText(3),
+                rows.columnLong(4)));
       }
       return columns;
     } catch (SqliteException _) {
