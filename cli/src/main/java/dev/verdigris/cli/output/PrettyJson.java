@@ -1,7 +1,9 @@
 package dev.verdigris.cli.output;
 
 import dev.verdigris.json.JsonTrees;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.PrettyPrinter;
 import tools.jackson.core.util.DefaultIndenter;
@@ -18,6 +20,11 @@ public final class PrettyJson {
   /// @param value a map, list, string, number, boolean or null
   public static String of(@Nullable Object value) {
     return JsonTrees.toText(value, new Indented());
+  }
+
+  /// Returns the indented text that `content` writes.
+  public static String generate(Consumer<JsonGenerator> content) {
+    return JsonTrees.generate(new Indented(), content);
   }
 
   private static final class Indented extends ObjectWriteContext.Base {

@@ -14,8 +14,8 @@ final class AgeingRun implements AgeingReport.Meter {
 
   static String run(int days, long seed, boolean json) {
     AgeingReport report = AgeingFleet.run(days, seed, new AgeingRun());
-    Map<String, Object> early = fields(report.early());
-    Map<String, Object> late = fields(report.late());
+    Map<String, Number> early = fields(report.early());
+    Map<String, Number> late = fields(report.late());
     if (json) {
       return PrettyJson.of(
               new TreeMap<>(
@@ -41,8 +41,8 @@ final class AgeingRun implements AgeingReport.Meter {
             .formatted(report.missedDeletions());
   }
 
-  private static Map<String, Object> fields(AgeingReport.Costs costs) {
-    var fields = new LinkedHashMap<String, Object>();
+  private static Map<String, Number> fields(AgeingReport.Costs costs) {
+    var fields = new LinkedHashMap<String, Number>();
     fields.put("day", costs.day());
     fields.put("past_hosts", costs.pastHosts());
     fields.put("tombstones", costs.tombstones());

@@ -1,6 +1,5 @@
 package dev.verdigris.cli.sim;
 
-import dev.verdigris.cli.output.PrettyJson;
 import dev.verdigris.sim.AgeingFleet;
 import dev.verdigris.sim.Fleet;
 import dev.verdigris.sim.FleetConfig;
@@ -185,7 +184,7 @@ public final class SimCommand implements Callable<Integer> {
     FleetConfig baselineConfig = scenario.baselineFor(config);
     FleetReport baseline = baselineConfig == null ? null : Fleet.run(baselineConfig, seed);
     if (json) {
-      out.print(PrettyJson.of(SimOutput.json(report, baseline)) + "\n");
+      out.print(SimOutput.json(report, baseline) + "\n");
     } else {
       out.print(SimOutput.table(report));
       if (baseline != null) {

@@ -1,14 +1,14 @@
 package dev.verdigris.cli.sim;
 
+import dev.verdigris.cli.output.PrettyJson;
 import dev.verdigris.sim.FleetConfig;
 import dev.verdigris.sim.FleetReport;
 import dev.verdigris.sim.stats.Distribution;
 import dev.verdigris.sim.stats.Traffic;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.Locale;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
 
 /// Formats simulation results as a table, as histograms or as JSON.
 final class SimOutput {
@@ -164,67 +164,74 @@ final class SimOutput {
     return text.toString();
   }
 
-  /// @param baseline the run to compare with, which is included as the `baseline` field; null for
+  /// @param baseline the run to compare with, which is included as the `against` field; null for
   ///     none
-  static Map<String, Object> json(FleetReport report, @Nullable FleetReport baseline) {
-    Map<String, Object> json = json(report);
-    if (baseline != null) {
-      json.put("against", json(baseline));
-    }
-    return json;
+  static String json(FleetReport report, @Nullable FleetReport baseline) {
+    return PrettyJson.generate(
+        json -> {
+          writeFields(json.writeStartObject(), report);
+          if (baseline != null) {
+            writeFields(json.writeObjectPropertyStart("against"), baseline);
+            json.writeEndObject();
+          }
+          json.writeEndObject();
+        });
   }
 
-  private static Map<String, Object> json(FleetReport report) {
+  private static void writeFields(JsonGenerator json, FleetReport report) {
     FleetConfig config = report.config();
-    var json = new LinkedHashMap<String, Object>();
-    json.put("nodes", config.nodes());
-    json.put("protocol", config.protocol().toString());
-    json.put("map", config.map().toString());
-    json.put("loss", config.faultConfig().loss());
-    json.put("seed", report.seed());
-    json.put("transactions", config.load().messages());
-    json.put("rows", config.load().rows());
-    json.put("rate", config.load().rate());
-    json.put("delivered_share", report.delivered());
-    json.put("node_ms", json(report.perNode()));
-    json.put("all_nodes_ms", json(report.allNodes()));
-    json.put("extra_copies_per_node", report.extraCopies());
-    json.put("sends_per_delivery", report.sendsPerDelivery());
-    json.put("long_haul_share", report.longHaulShare());
-    var sent = new LinkedHashMap<String, Object>();
+    json.writeNumberProperty("nodes", config.nodes());
+    json.writeStringProperty("protocol", config.protocol().toString());
+    json.writeStringProperty("map", config.map().toString());
+    json.writeNumberProperty("loss", config.faultConfig().loss());
+    json.writeNumberProperty("seed", report.seed());
+    json.writeNumberProperty("transactions", config.load().messages());
+    json.writeNumberProperty("rows", config.load().rows());
+    json.writeNumberProperty("rate", config.load().rate());
+    json.writeNumberProperty("delivered_share", report.delivered());
+    write(json, "node_ms", report.perNode());
+    write(json, "all_nodes_ms", report.allNodes());
+    json.writeNumberProperty("extra_copies_per_node", report.extraCopies());
+    json.writeNumberProperty("sends_per_delivery", report.sendsPerDelivery());
+    json.writeNumberProperty("long_haul_share", report.longHaulShare());
+    json.writeObjectPropertyStart("sent");
     report
         .traffic()
         .forEach(
             (kind, amount) ->
-                sent.put(
-                    name(kind), Map.of("messages", amount.messages(), "bytes", amount.bytes())));
-    json.put("sent", sent);
-    json.put("connections", json(report.connections()));
-    json.put("crash_detected_first_s", json(report.members().firstDetection()));
-    json.put("crash_detected_s", json(report.members().detection()));
-    json.put("false_suspicions", report.members().falseSuspicions());
-    json.put("false_deaths", report.members().falseDowns());
-    json.put("false_deaths_of_well", report.members().falseDownsOfHealthy());
-    json.put("false_verdicts_on_well", report.members().falseVerdictsOnHealthy());
-    json.put("to_send_max", report.queues().pending());
-    json.put("to_apply_max", report.queues().waiting());
+                json.writeObjectPropertyStart(name(kind))
+                    .writeNumberProperty("messages", amount.messages())
+                    .writeNumberProperty("bytes", amount.bytes())
+                    .writeEndObject());
+    json.writeEndObject();
+    write(json, "connections", report.connections());
+    write(json, "crash_detected_first_s", report.members().firstDetection());
+    write(json, "crash_detected_s", report.members().detection());
+    json.writeNumberProperty("false_suspicions", report.members().falseSuspicions());
+    json.writeNumberProperty("false_deaths", report.members().falseDowns());
+    json.writeNumberProperty("false_deaths_of_well", report.members().falseDownsOfHealthy());
+    json.writeNumberProperty("false_verdicts_on_well", report.members().falseVerdictsOnHealthy());
+    json.writeNumberProperty("to_send_max", report.queues().pending());
+    json.writeNumberProperty("to_apply_max", report.queues().waiting());
     Duration recovery = report.recovery();
-    json.put("recovery_ms", recovery == null ? "none" : recovery.toMillis());
-    json.put("virtual_ms", report.virtual().toMillis());
-    json.put("processor_ms", report.cpuTime().toMillis());
-    json.put("events", report.events());
-    return json;
+    if (recovery == null) {
+      json.writeStringProperty("recovery_ms", "none");
+    } else {
+      json.writeNumberProperty("recovery_ms", recovery.toMillis());
+    }
+    json.writeNumberProperty("virtual_ms", report.virtual().toMillis());
+    json.writeNumberProperty("processor_ms", report.cpuTime().toMillis());
+    json.writeNumberProperty("events", report.events());
   }
 
-  private static Map<String, Object> json(Distribution distribution) {
-    var json = new LinkedHashMap<String, Object>();
-    json.put("count", distribution.count());
+  private static void write(JsonGenerator json, String name, Distribution distribution) {
+    json.writeObjectPropertyStart(name).writeNumberProperty("count", distribution.count());
     if (distribution.count() > 0) {
-      json.put("p50", distribution.median());
-      json.put("p99", distribution.p99());
-      json.put("max", distribution.max());
+      json.writeNumberProperty("p50", distribution.median());
+      json.writeNumberProperty("p99", distribution.p99());
+      json.writeNumberProperty("max", distribution.max());
     }
-    return json;
+    json.writeEndObject();
   }
 
   private static String millis(Distribution distribution) {

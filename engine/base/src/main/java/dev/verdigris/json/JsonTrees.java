@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
@@ -109,9 +110,14 @@ public final class JsonTrees {
 
   /// Like [#toText(Object)], with the whitespace that `format` specifies.
   public static String toText(@Nullable Object value, ObjectWriteContext format) {
+    return generate(format, out -> write(out, value));
+  }
+
+  /// Returns the text that `content` writes, for JSON of a fixed shape that needs no tree.
+  public static String generate(ObjectWriteContext format, Consumer<JsonGenerator> content) {
     var text = new StringWriter();
     try (JsonGenerator out = FACTORY.createGenerator(format, text)) {
-      write(out, value);
+      content.accept(out);
     }
     return text.toString();
   }

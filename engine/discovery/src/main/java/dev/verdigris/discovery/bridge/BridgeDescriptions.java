@@ -4,10 +4,10 @@ import dev.verdigris.discovery.definition.InvalidDefinitionException;
 import dev.verdigris.discovery.definition.Json;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import tools.jackson.core.JsonGenerator;
 
 /// The bridges of one gateway. `bridge_gateways` stores them as a JSON object, which gateways of
 /// other releases and the console also read.
@@ -61,18 +61,21 @@ public record BridgeDescriptions(Map<String, BridgeDescription> byName) {
   /// Returns the JSON that is stored.
   @Override
   public String toString() {
-    var members = new LinkedHashMap<String, Object>();
-    byName.forEach((name, bridge) -> members.put(name, write(bridge)));
-    return Json.write(members);
+    return Json.generate(
+        json -> {
+          json.writeStartObject();
+          byName.forEach((name, bridge) -> write(json.writeName(name), bridge));
+          json.writeEndObject();
+        });
   }
 
-  private static Map<String, Object> write(BridgeDescription bridge) {
-    var fields = new LinkedHashMap<String, Object>();
-    fields.put("definition", bridge.definition());
-    fields.put("reads", bridge.reads());
-    fields.put("reason", bridge.reason());
-    fields.put("status", bridge.state().toString());
-    fields.put("writes", bridge.writes());
-    return fields;
+  private static void write(JsonGenerator json, BridgeDescription bridge) {
+    json.writeStartObject().writeStringProperty("definition", bridge.definition());
+    json.writeArrayPropertyStart("reads");
+    bridge.reads().forEach(json::writeString);
+    json.writeEndArray();
+    json.writeStringProperty("reason", bridge.reason());
+    json.writeStringProperty("status", bridge.state().toString());
+    json.writeStringProperty("writes", bridge.writes()).writeEndObject();
   }
 }

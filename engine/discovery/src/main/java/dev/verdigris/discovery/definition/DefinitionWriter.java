@@ -13,119 +13,129 @@ public final class DefinitionWriter {
   private DefinitionWriter() {}
 
   public static Map<String, Object> service(Service service) {
-    var json = new LinkedHashMap<String, Object>();
-    put(json, "ID", service.id());
-    put(json, "Name", service.name());
-    put(json, "Tags", service.tags());
-    put(json, "Address", service.address());
-    put(json, "Port", service.port());
+    var json = new SparseObject();
+    json.put("ID", service.id());
+    json.put("Name", service.name());
+    json.put("Tags", service.tags());
+    json.put("Address", service.address());
+    json.put("Port", service.port());
     if (!service.meta().isEmpty()) {
-      json.put("Meta", service.meta());
+      json.putAlways("Meta", service.meta());
     }
     if (!service.weights().equals(Service.Weights.DEFAULT)) {
-      json.put(
+      json.putAlways(
           "Weights",
-          sorted("Passing", service.weights().passing(), "Warning", service.weights().warning()));
+          pair("Passing", service.weights().passing(), "Warning", service.weights().warning())
+              .fields);
     }
-    json.putAll(extras(service.extras()));
-    return json;
+    json.fields.putAll(extras(service.extras()));
+    return json.fields;
   }
 
   public static Map<String, Object> extras(Service.Extras extras) {
-    var json = new LinkedHashMap<String, Object>();
+    var json = new SparseObject();
     var addresses = new TreeMap<String, Object>();
     extras
         .taggedAddresses()
         .forEach(
             (tag, each) ->
-                addresses.put(tag, sorted("Address", each.address(), "Port", each.port())));
+                addresses.put(tag, pair("Address", each.address(), "Port", each.port()).fields));
     if (!addresses.isEmpty()) {
-      json.put("TaggedAddresses", addresses);
+      json.putAlways("TaggedAddresses", addresses);
     }
     var ports = new ArrayList<Object>();
     for (Service.NamedPort each : extras.ports()) {
-      Map<String, Object> port = sorted("Name", each.name(), "Port", each.port());
-      put(port, "Default", each.isDefault());
-      ports.add(port);
+      SparseObject port = pair("Name", each.name(), "Port", each.port());
+      port.put("Default", each.isDefault());
+      ports.add(port.fields);
     }
-    put(json, "Ports", ports);
-    put(json, "SocketPath", extras.socketPath());
+    json.put("Ports", ports);
+    json.put("SocketPath", extras.socketPath());
     if (!extras.region().isEmpty() || !extras.zone().isEmpty()) {
-      json.put("Locality", sorted("Region", extras.region(), "Zone", extras.zone()));
+      json.putAlways("Locality", pair("Region", extras.region(), "Zone", extras.zone()).fields);
     }
-    put(json, "EnableTagOverride", extras.enableTagOverride());
-    return json;
+    json.put("EnableTagOverride", extras.enableTagOverride());
+    return json.fields;
   }
 
   /// A maintenance check has no JSON form that [Definitions] accepts.
   public static Map<String, Object> check(CheckDefinition check) {
-    var json = new LinkedHashMap<String, Object>();
-    put(json, "ID", check.id());
-    put(json, "Name", check.name());
-    put(json, "ServiceID", check.serviceId());
-    put(json, "Notes", check.notes());
-    put(
-        json,
-        "Status",
-        check.initialStatus() == Status.CRITICAL ? "" : check.initialStatus().label());
+    var json = new SparseObject();
+    json.put("ID", check.id());
+    json.put("Name", check.name());
+    json.put("ServiceID", check.serviceId());
+    json.put("Notes", check.notes());
+    json.put(
+        "Status", check.initialStatus() == Status.CRITICAL ? "" : check.initialStatus().label());
     switch (check.probe()) {
       case Probe.Http http -> {
-        put(json, "HTTP", http.url().toString());
-        put(json, "Method", http.method().equals("GET") ? "" : http.method());
+        json.put("HTTP", http.url().toString());
+        json.put("Method", http.method().equals("GET") ? "" : http.method());
         if (!http.headers().isEmpty()) {
-          json.put("Header", http.headers());
+          json.putAlways("Header", http.headers());
         }
-        put(json, "Body", http.body());
-        put(json, "DisableRedirects", !http.followRedirects());
+        json.put("Body", http.body());
+        json.put("DisableRedirects", !http.followRedirects());
         putTls(json, http.tls());
       }
       case Probe.Tcp tcp -> {
-        put(json, "TCP", Names.hostAndPort(tcp.host(), tcp.port()));
-        put(json, "TCPUseTLS", tcp.tls() != null);
+        json.put("TCP", Names.hostAndPort(tcp.host(), tcp.port()));
+        json.put("TCPUseTLS", tcp.tls() != null);
         putTls(json, tcp.tls());
       }
       case Probe.Grpc grpc -> {
-        put(json, "GRPC", grpc.target());
-        put(json, "GRPCUseTLS", grpc.tls() != null);
+        json.put("GRPC", grpc.target());
+        json.put("GRPCUseTLS", grpc.tls() != null);
         putTls(json, grpc.tls());
       }
-      case Probe.Script script -> put(json, "Args", script.arguments());
-      case Probe.Ttl ttl -> put(json, "TTL", GoDuration.format(ttl.ttl()));
+      case Probe.Script script -> json.put("Args", script.arguments());
+      case Probe.Ttl ttl -> json.put("TTL", GoDuration.format(ttl.ttl()));
       case Probe.Alias(String node, String serviceId) -> {
-        put(json, "AliasNode", node);
-        put(json, "AliasService", serviceId);
+        json.put("AliasNode", node);
+        json.put("AliasService", serviceId);
       }
       case Probe.Maintenance _ -> {}
     }
     if (check.probe() instanceof Probe.Periodic periodic) {
-      put(json, "Interval", GoDuration.format(periodic.schedule().interval()));
-      put(json, "Timeout", GoDuration.format(periodic.schedule().timeout()));
+      json.put("Interval", GoDuration.format(periodic.schedule().interval()));
+      json.put("Timeout", GoDuration.format(periodic.schedule().timeout()));
     }
     if (!check.thresholds().equals(CheckDefinition.Thresholds.IMMEDIATE)) {
-      put(json, "SuccessBeforePassing", check.thresholds().passing());
-      put(json, "FailuresBeforeWarning", check.thresholds().warning());
-      put(json, "FailuresBeforeCritical", check.thresholds().critical());
+      json.put("SuccessBeforePassing", check.thresholds().passing());
+      json.put("FailuresBeforeWarning", check.thresholds().warning());
+      json.put("FailuresBeforeCritical", check.thresholds().critical());
     }
     if (!check.deregisterAfter().isZero()) {
-      put(json, "DeregisterCriticalServiceAfter", GoDuration.format(check.deregisterAfter()));
+      json.put("DeregisterCriticalServiceAfter", GoDuration.format(check.deregisterAfter()));
     }
-    return json;
+    return json.fields;
   }
 
-  private static void putTls(Map<String, Object> json, Probe.@Nullable Tls tls) {
+  private static void putTls(SparseObject json, Probe.@Nullable Tls tls) {
     if (tls != null) {
-      put(json, "TLSServerName", tls.serverName());
-      put(json, "TLSSkipVerify", tls.skipVerify());
+      json.put("TLSServerName", tls.serverName());
+      json.put("TLSSkipVerify", tls.skipVerify());
     }
   }
 
-  private static void put(Map<String, Object> json, String key, Object value) {
-    if (value instanceof String text ? !text.isEmpty() : !Fields.isZero(value)) {
-      json.put(key, value);
-    }
+  private static SparseObject pair(String a, Object first, String b, Object second) {
+    return new SparseObject(new TreeMap<>(Map.of(a, first, b, second)));
   }
 
-  private static Map<String, Object> sorted(String a, Object first, String b, Object second) {
-    return new TreeMap<>(Map.of(a, first, b, second));
+  /// An object that omits the fields with a zero value, like Go's `omitempty`.
+  private record SparseObject(Map<String, Object> fields) {
+    SparseObject() {
+      this(new LinkedHashMap<>());
+    }
+
+    void put(String key, Object value) {
+      if (value instanceof String text ? !text.isEmpty() : !Fields.isZero(value)) {
+        putAlways(key, value);
+      }
+    }
+
+    void putAlways(String key, Object value) {
+      fields.put(key, value);
+    }
   }
 }

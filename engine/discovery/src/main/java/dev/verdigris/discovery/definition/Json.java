@@ -1,8 +1,11 @@
 package dev.verdigris.discovery.definition;
 
 import dev.verdigris.json.JsonTrees;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.TokenStreamLocation;
 import tools.jackson.core.json.JsonFactory;
@@ -34,6 +37,11 @@ public final class Json {
     return location == null || location.getLineNr() < 1
         ? ""
         : " at line " + location.getLineNr() + ", column " + location.getColumnNr();
+  }
+
+  /// Returns the text that `content` writes, without whitespace.
+  public static String generate(Consumer<JsonGenerator> content) {
+    return JsonTrees.generate(ObjectWriteContext.empty(), content);
   }
 
   /// Serializes maps with string keys, lists and scalars.
