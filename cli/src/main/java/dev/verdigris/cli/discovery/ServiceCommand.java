@@ -55,7 +55,7 @@ public final class ServiceCommand extends CommandGroup {
           @Nullable String file,
       @Mixin ServiceOptions options)
       throws IOException {
-    Map<String, Object> fromOptions = options.toJson();
+    Map<String, @Nullable Object> fromOptions = options.toJson();
     if (file == null ? !fromOptions.containsKey("name") : !fromOptions.isEmpty()) {
       throw usageError(
           "register", "Specify either a definition file, or --name and further options");

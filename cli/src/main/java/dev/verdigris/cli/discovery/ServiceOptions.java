@@ -1,6 +1,6 @@
 package dev.verdigris.cli.discovery;
 
-import java.util.LinkedHashMap;
+import dev.verdigris.admin.FieldWriter;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -75,23 +75,29 @@ final class ServiceOptions {
   private @Nullable String timeout;
 
   /// Returns the definition, which is empty if no option was given.
-  Map<String, Object> toJson() {
-    var check = new LinkedHashMap<String, Object>();
-    put(check, "http", http);
-    put(check, "tcp", tcp);
-    put(check, "grpc", grpc);
-    put(check, "interval", interval == null && !check.isEmpty() ? DEFAULT_INTERVAL : interval);
-    put(check, "ttl", ttl);
-    put(check, "timeout", timeout);
-    var service = new LinkedHashMap<String, Object>();
-    put(service, "name", name);
-    put(service, "id", id);
-    put(service, "address", address);
-    put(service, "port", port);
-    put(service, "tags", tags);
-    put(service, "meta", meta);
-    put(service, "check", check.isEmpty() ? null : check);
-    return service;
+  Map<String, @Nullable Object> toJson() {
+    return FieldWriter.object(this::writeService);
+  }
+
+  private void writeService(FieldWriter json) {
+    json.putIfPresent("name", name);
+    json.putIfPresent("id", id);
+    json.putIfPresent("address", address);
+    json.putIfPresent("port", port);
+    json.putIfPresent("tags", tags);
+    json.putIfPresent("meta", meta);
+    Map<String, @Nullable Object> check = FieldWriter.object(this::writeCheck);
+    json.putIfPresent("check", check.isEmpty() ? null : check);
+  }
+
+  private void writeCheck(FieldWriter json) {
+    boolean isPeriodic = http != null || tcp != null || grpc != null;
+    json.putIfPresent("http", http);
+    json.putIfPresent("tcp", tcp);
+    json.putIfPresent("grpc", grpc);
+    json.putIfPresent("interval", interval == null && isPeriodic ? DEFAULT_INTERVAL : interval);
+    json.putIfPresent("ttl", ttl);
+    json.putIfPresent("timeout", timeout);
   }
 
   /// Replaces the field in an error message about the result of [#toJson] with its option.
@@ -99,11 +105,5 @@ final class ServiceOptions {
     return FIELD
         .matcher(message)
         .replaceFirst(field -> "--" + field.group(1).toLowerCase(Locale.ROOT));
-  }
-
-  private static void put(Map<String, Object> json, String key, @Nullable Object value) {
-    if (value != null) {
-      json.put(key, value);
-    }
   }
 }

@@ -6,7 +6,6 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -185,11 +184,12 @@ public sealed interface AdminCommand extends AdminRequest
     }
 
     private static @Nullable DescribeLiveQuery parse(Object json) {
-      return JsonFields.at(json, GROUP, NAME) instanceof Map<?, ?> arguments
-          ? new DescribeLiveQuery(
+      RequestArguments arguments = RequestArguments.at(json, GROUP, NAME);
+      return arguments == null
+          ? null
+          : new DescribeLiveQuery(
               arguments.get("hash") instanceof String hash ? hash : null,
-              arguments.get("id") instanceof String id ? id : null)
-          : null;
+              arguments.get("id") instanceof String id ? id : null);
     }
   }
 
@@ -228,8 +228,11 @@ public sealed interface AdminCommand extends AdminRequest
   /// One version of one actor, as the argument of a command.
   record VersionId(ActorId actor, DbVersion version) {
     private Object toJson() {
-      return new TreeMap<String, Object>(
-          Map.of("actor_id", actor.toUuidString(), "version", version.value()));
+      return FieldWriter.object(
+          json -> {
+            json.put("actor_id", actor.toUuidString());
+            json.put("version", version.value());
+          });
     }
 
     private static @Nullable VersionId parse(@Nullable Object json) {

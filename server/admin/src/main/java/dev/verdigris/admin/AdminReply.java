@@ -14,8 +14,6 @@ public interface AdminReply {
 
   /// Returns the JSON form as maps, lists and scalars.
   default Map<String, @Nullable Object> toJson() {
-    var json = new FieldWriter();
-    writeTo(json);
-    return json.fields;
+    return FieldWriter.object(this::writeTo);
   }
 }

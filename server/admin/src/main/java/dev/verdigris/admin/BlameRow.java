@@ -2,7 +2,6 @@ package dev.verdigris.admin;
 
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Asks which node wrote each cell of a row; replies with a [BlameReply].
@@ -17,7 +16,12 @@ public record BlameRow(String table, List<String> key) implements AdminCommand {
 
   @Override
   public Object toJson() {
-    return Map.of(NAME, new TreeMap<String, Object>(Map.of("table", table, "key", key)));
+    return Map.of(NAME, FieldWriter.object(this::writeArguments));
+  }
+
+  private void writeArguments(FieldWriter json) {
+    json.put("key", key);
+    json.put("table", table);
   }
 
   static @Nullable BlameRow parse(Object json) {

@@ -4,13 +4,21 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Receives the fields of an [AdminReply].
+/// Receives the fields of an [AdminReply], or the arguments of an [AdminRequest].
 public final class FieldWriter {
-  final Map<String, @Nullable Object> fields = new LinkedHashMap<>();
+  private final Map<String, @Nullable Object> fields = new LinkedHashMap<>();
 
-  FieldWriter() {}
+  private FieldWriter() {}
+
+  /// Returns the JSON form of the fields that `content` writes, in their order.
+  public static Map<String, @Nullable Object> object(Consumer<FieldWriter> content) {
+    var json = new FieldWriter();
+    content.accept(json);
+    return json.fields;
+  }
 
   /// @param value a JSON scalar, an [AdminReply], or a list or map of such values
   public void put(String name, @Nullable Object value) {

@@ -27,17 +27,16 @@ public record VerifyClusterRequest(@Nullable String table, boolean repair, boole
 
   /// Returns null if `json` is another request, or has an argument of the wrong type.
   public static @Nullable VerifyClusterRequest fromJson(Object json) {
-    if (!(JsonFields.at(json, "Cluster", "Verify") instanceof Map<?, ?> arguments)) {
+    RequestArguments arguments = RequestArguments.at(json, "Cluster", "Verify");
+    try {
+      return arguments == null
+          ? null
+          : new VerifyClusterRequest(
+              arguments.optional("table", String.class),
+              arguments.flag("repair"),
+              arguments.flag("skip_down"));
+    } catch (IllegalArgumentException _) {
       return null;
     }
-    Object table = arguments.get("table");
-    Object repair = arguments.get("repair");
-    Object skipDown = arguments.get("skip_down");
-    return (table == null || table instanceof String)
-            && (repair == null || repair instanceof Boolean)
-            && (skipDown == null || skipDown instanceof Boolean)
-        ? new VerifyClusterRequest(
-            (String) table, Boolean.TRUE.equals(repair), Boolean.TRUE.equals(skipDown))
-        : null;
   }
 }

@@ -2,9 +2,9 @@ package dev.verdigris.migration;
 
 import static dev.verdigris.admin.JsonFields.at;
 import static dev.verdigris.admin.JsonFields.entries;
-import static dev.verdigris.admin.JsonFields.objects;
 import static dev.verdigris.admin.JsonFields.text;
 
+import dev.verdigris.discovery.admin.RegistrationReply;
 import dev.verdigris.discovery.admin.ServiceRequest;
 import dev.verdigris.discovery.definition.CheckDefinition;
 import dev.verdigris.discovery.definition.Definitions;
@@ -157,12 +157,13 @@ record AgentState(
             List.of());
     state.states.keySet().removeIf(id -> id.startsWith(Check.REACHABILITY_PREFIX));
     try {
-      for (Map<?, ?> each : objects(node.ask(new ServiceRequest.Export()))) {
-        if (each.containsKey("service")) {
-          Service service = Definitions.service(each.get("service")).service();
+      for (RegistrationReply each :
+          node.fetch(new ServiceRequest.Export(), RegistrationReply::fromJson)) {
+        if (each.isService()) {
+          Service service = Definitions.service(each.definition()).service();
           state.services.put(service.id(), service);
         } else {
-          Map<String, @Nullable Object> fields = entries(each.get("check"));
+          Map<String, @Nullable Object> fields = entries(each.definition());
           fields.remove("Status");
           CheckDefinition check = Definitions.check(fields);
           state.checks.put(check.id(), check);

@@ -2,7 +2,6 @@ package dev.verdigris.migration;
 
 import dev.verdigris.discovery.admin.ProbeRequest;
 import dev.verdigris.discovery.definition.CheckDefinition;
-import dev.verdigris.discovery.definition.DefinitionWriter;
 import dev.verdigris.discovery.definition.Probe;
 import dev.verdigris.discovery.model.Check;
 import dev.verdigris.discovery.model.Status;
@@ -109,14 +108,15 @@ final class CheckComparison {
     for (List<Trial> batch :
         open.values().stream().gather(Gatherers.windowFixed(BATCH_CHECKS)).toList()) {
       move.requireNotInterrupted();
-      List<Map<?, ?>> definitions =
+      List<CheckDefinition> definitions =
           batch.stream()
               .filter(each -> !move.files().checks().containsKey(each.check.id()))
-              .<Map<?, ?>>map(each -> DefinitionWriter.check(each.check))
+              .map(each -> each.check)
               .toList();
       List<String> ids = batch.stream().map(each -> each.check.id()).toList();
-      for (Object json : move.node().ask(new ProbeRequest(ids, paths, definitions))) {
-        ProbeRequest.Result result = ProbeRequest.Result.fromJson(json);
+      for (ProbeRequest.Result result :
+          move.node()
+              .fetch(new ProbeRequest(ids, paths, definitions), ProbeRequest.Result::fromJson)) {
         Trial trial = open.get(result.id());
         if (trial != null) {
           trial.node.add(result.status(), result.output());

@@ -1,5 +1,6 @@
 package dev.verdigris.migration;
 
+import dev.verdigris.admin.AdminReply;
 import dev.verdigris.admin.AdminRequest;
 import dev.verdigris.client.AdminClient;
 import dev.verdigris.client.Statement;
@@ -17,6 +18,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The running node on this host, as the steps of a move use it.
@@ -63,6 +65,12 @@ record LocalNode(NodeLocator locator, Config config, ConsulClient api, Verdigris
   List<@Nullable Object> ask(AdminRequest request) {
     try (AdminClient admin = locator.admin()) {
       return request.send(admin);
+    }
+  }
+
+  <R extends AdminReply> List<R> fetch(AdminRequest request, Function<Object, R> reader) {
+    try (AdminClient admin = locator.admin()) {
+      return request.fetch(admin, reader);
     }
   }
 

@@ -1,6 +1,7 @@
 package dev.verdigris.pki;
 
 import dev.verdigris.admin.AdminRequest;
+import dev.verdigris.admin.RequestArguments;
 import java.time.Duration;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -67,14 +68,15 @@ public sealed interface PkiRequest extends AdminRequest {
 
   /// Returns null if `json` is another request, or has an invalid argument.
   static @Nullable PkiRequest fromJson(Object json) {
-    Object body = json instanceof Map<?, ?> groups ? groups.get("Pki") : null;
-    if (!(body instanceof Map<?, ?> request)) {
+    RequestArguments request = RequestArguments.at(json, "Pki");
+    if (request == null) {
       return Stream.<PkiRequest>of(new ListTokens(), new ListNodes(), new Renew(), new Status())
           .filter(each -> each.toJson().equals(json))
           .findAny()
           .orElse(null);
     }
-    if (request.get("CreateToken") instanceof Map<?, ?> token) {
+    RequestArguments token = RequestArguments.at(json, "Pki", "CreateToken");
+    if (token != null) {
       return createToken(token);
     }
     if (request.get("RevokeToken") instanceof String id) {
@@ -89,7 +91,7 @@ public sealed interface PkiRequest extends AdminRequest {
     return request.get("RevokeNode") instanceof String node ? new RevokeNode(node) : null;
   }
 
-  private static @Nullable PkiRequest createToken(Map<?, ?> token) {
+  private static @Nullable PkiRequest createToken(RequestArguments token) {
     Object count =
         "unlimited".equals(token.get("uses")) ? (Object) TokenLimits.UNLIMITED : token.get("uses");
     if (!(token.get("ttl_secs") instanceof Number seconds && count instanceof Number uses)) {

@@ -2,11 +2,11 @@ package dev.verdigris.agent.users;
 
 import dev.verdigris.admin.AdminRequest;
 import dev.verdigris.admin.JsonFields;
+import dev.verdigris.admin.RequestArguments;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// An admin request in the group `User`. Requests contain hashes, never secrets.
@@ -39,12 +39,12 @@ public sealed interface UserRequest extends AdminRequest {
       return json;
     }
 
-    private static Replacement of(Map<?, ?> json) {
-      String expiry = Changes.field(json, "expiry", String.class);
+    private static Replacement of(RequestArguments json) {
+      String expiry = json.optional("expiry", String.class);
       return new Replacement(
-          JsonFields.text(json, "name"),
-          Changes.field(json, "policy", String.class),
-          Changes.field(json, "token", String.class),
+          JsonFields.text(json.fields(), "name"),
+          json.optional("policy", String.class),
+          json.optional("token", String.class),
           expiry == null ? null : Instant.parse(expiry));
     }
   }
@@ -119,34 +119,19 @@ public sealed interface UserRequest extends AdminRequest {
       return json;
     }
 
-    private static Changes of(Map<?, ?> json) {
+    private static Changes of(RequestArguments json) {
       return new Changes(
-          field(json, "role", String.class),
-          field(json, "register", Boolean.class),
-          strings(json, "read"),
-          strings(json, "write"),
-          Boolean.TRUE.equals(field(json, "all_tables", Boolean.class)),
-          field(json, "token", String.class),
-          field(json, "password", String.class),
-          field(json, "certificate", String.class),
-          field(json, "revoke", String.class),
-          field(json, "policy", String.class),
-          Boolean.TRUE.equals(field(json, "no_policy", Boolean.class)));
-    }
-
-    private static @Nullable List<String> strings(Map<?, ?> json, String key) {
-      List<?> list = field(json, key, List.class);
-      return list == null ? null : list.stream().map(String::valueOf).toList();
-    }
-
-    /// Ignoring a malformed field could create a user without the intended limits.
-    private static <T> @Nullable T field(Map<?, ?> json, String key, Class<T> type) {
-      Object value = json.get(key);
-      if (value != null && !type.isInstance(value)) {
-        throw new IllegalArgumentException(
-            "the field " + key + " must be a " + type.getSimpleName());
-      }
-      return type.cast(value);
+          json.optional("role", String.class),
+          json.optional("register", Boolean.class),
+          json.optionalTexts("read"),
+          json.optionalTexts("write"),
+          json.flag("all_tables"),
+          json.optional("token", String.class),
+          json.optional("password", String.class),
+          json.optional("certificate", String.class),
+          json.optional("revoke", String.class),
+          json.optional("policy", String.class),
+          json.flag("no_policy"));
     }
   }
 
@@ -166,23 +151,25 @@ public sealed interface UserRequest extends AdminRequest {
 
   /// Returns the request that `json` encodes, or null if it encodes another.
   static @Nullable UserRequest fromJson(Object json) {
-    Object command = json instanceof Map<?, ?> request ? request.get("User") : null;
-    if ("List".equals(command)) {
+    if ("List".equals(JsonFields.at(json, "User"))) {
       return new ListUsers();
     }
-    if (!(command instanceof Map<?, ?> named
-        && named.size() == 1
-        && named.values().iterator().next() instanceof Map<?, ?> fields)) {
+    RequestArguments.Command command = RequestArguments.Command.in(json, "User");
+    if (command == null) {
       return null;
     }
-    String name = Objects.toString(fields.get("name"), "");
-    return switch (String.valueOf(named.keySet().iterator().next())) {
+    RequestArguments fields = command.arguments();
+    String name = fields.asText("name");
+    return switch (command.name()) {
       case "Add", "AddWithPolicy" -> new Add(name, Changes.of(fields));
       case "Set", "SetWithPolicy" -> new Set(name, Changes.of(fields));
       case "Remove" -> new Remove(name);
       case "Replace" ->
           new Replace(
-              JsonFields.objects(fields.get("users")).stream().map(Replacement::of).toList());
+              JsonFields.objects(fields.get("users")).stream()
+                  .map(RequestArguments::new)
+                  .map(Replacement::of)
+                  .toList());
       default -> null;
     };
   }

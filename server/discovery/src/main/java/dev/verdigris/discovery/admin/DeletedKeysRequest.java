@@ -5,7 +5,6 @@ import dev.verdigris.admin.AdminRequest;
 import dev.verdigris.admin.FieldWriter;
 import dev.verdigris.admin.JsonFields;
 import java.time.Instant;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -43,13 +42,13 @@ public record DeletedKeysRequest(
 
   @Override
   public Object toJson() {
-    var arguments = new LinkedHashMap<String, Object>();
-    arguments.put("key", key);
-    arguments.put("recurse", isPrefix);
-    if (since != null) {
-      arguments.put("since", since.toEpochMilli());
-    }
-    return Map.of(GROUP, Map.of(action.wireName, arguments));
+    return Map.of(GROUP, Map.of(action.wireName, FieldWriter.object(this::writeArguments)));
+  }
+
+  private void writeArguments(FieldWriter json) {
+    json.put("key", key);
+    json.put("recurse", isPrefix);
+    json.putIfPresent("since", since == null ? null : since.toEpochMilli());
   }
 
   /// An unknown or mistyped argument is rejected, since ignoring it would write more than intended.

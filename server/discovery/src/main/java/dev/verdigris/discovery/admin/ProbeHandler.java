@@ -4,7 +4,6 @@ import dev.verdigris.admin.AdminHandler;
 import dev.verdigris.discovery.admin.ProbeRequest.Result;
 import dev.verdigris.discovery.definition.CheckDefinition;
 import dev.verdigris.discovery.definition.Definitions;
-import dev.verdigris.discovery.definition.InvalidDefinitionException;
 import dev.verdigris.discovery.definition.Probe;
 import dev.verdigris.discovery.environment.Probes;
 import dev.verdigris.discovery.model.Status;
@@ -33,7 +32,7 @@ public final class ProbeHandler implements AdminHandler<ProbeRequest> {
 
   @Override
   public void handle(ProbeRequest request, Replies replies)
-      throws IOException, InvalidDefinitionException, InterruptedException, ExecutionException {
+      throws IOException, InterruptedException, ExecutionException {
     var errors = new ArrayList<String>();
     Map<String, Probe> defined = read(request, errors::add);
     String reason = errors.isEmpty() ? "no check with an interval has this ID" : errors.getFirst();
@@ -53,16 +52,13 @@ public final class ProbeHandler implements AdminHandler<ProbeRequest> {
     }
   }
 
-  private static Map<String, Probe> read(ProbeRequest request, Consumer<String> errors)
-      throws InvalidDefinitionException {
+  private static Map<String, Probe> read(ProbeRequest request, Consumer<String> errors) {
     List<Path> paths = request.paths().stream().map(Path::of).toList();
     Definitions inFiles = DefinitionFiles.read(paths, errors);
     var checks = new ArrayList<CheckDefinition>();
     inFiles.services().forEach(each -> checks.addAll(each.checks()));
     checks.addAll(inFiles.checks());
-    for (Map<?, ?> each : request.definitions()) {
-      checks.add(Definitions.check(each));
-    }
+    checks.addAll(request.definitions());
     var byId = new HashMap<String, Probe>();
     checks.forEach(each -> byId.put(each.id(), each.probe()));
     return byId;

@@ -26,7 +26,6 @@ import dev.verdigris.text.Secrets;
 import java.io.IOException;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -93,10 +92,10 @@ public final class ServiceCommands implements AdminHandler<ServiceRequest> {
       case ServiceRequest.Export _ -> {
         Definitions registered = registry.registeredByClients();
         for (ServiceDefinition each : registered.services()) {
-          replies.json(Map.of("service", DefinitionWriter.service(each.service())));
+          replies.send(new RegistrationReply(true, DefinitionWriter.service(each.service())));
         }
         for (CheckDefinition each : registered.checks()) {
-          replies.json(Map.of("check", DefinitionWriter.check(each)));
+          replies.send(new RegistrationReply(false, DefinitionWriter.check(each)));
         }
       }
       case ServiceRequest.Leave _ -> {

@@ -1,8 +1,8 @@
 package dev.verdigris.discovery.admin;
 
 import dev.verdigris.admin.AdminRequest;
+import dev.verdigris.admin.RequestArguments;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// An admin request in the group `Service`.
@@ -29,6 +29,7 @@ public sealed interface ServiceRequest extends AdminRequest {
   record Explain(String service) implements ServiceRequest {}
 
   /// Asks for the definitions that clients have registered with this node, which may contain secrets.
+  /// The node replies with a [RegistrationReply] for each.
   record Export() implements ServiceRequest {}
 
   /// Takes this node's instances out of service, and stops it.
@@ -54,29 +55,24 @@ public sealed interface ServiceRequest extends AdminRequest {
 
   /// Returns the request that `json` encodes, or null if it encodes another.
   static @Nullable ServiceRequest fromJson(Object json) {
-    if (!(json instanceof Map<?, ?> request
-        && request.get("Service") instanceof Map<?, ?> command
-        && command.size() == 1
-        && command.values().iterator().next() instanceof Map<?, ?> fields)) {
+    RequestArguments.Command command = RequestArguments.Command.in(json, "Service");
+    if (command == null) {
       return null;
     }
-    return switch (String.valueOf(command.keySet().iterator().next())) {
-      case "Register" -> new Register(fields);
-      case "Deregister" -> new Deregister(text(fields, "node"), text(fields, "id"));
-      case "RemoveNode" -> new RemoveNode(text(fields, "node"));
+    RequestArguments fields = command.arguments();
+    return switch (command.name()) {
+      case "Register" -> new Register(fields.fields());
+      case "Deregister" -> new Deregister(fields.asText("node"), fields.asText("id"));
+      case "RemoveNode" -> new RemoveNode(fields.asText("node"));
       case "Maintenance" ->
           fields.get("enable") instanceof Boolean enable
-              ? new Maintenance(text(fields, "id"), enable, text(fields, "reason"))
+              ? new Maintenance(fields.asText("id"), enable, fields.asText("reason"))
               : null;
-      case "List" -> new ListInstances(text(fields, "service"), text(fields, "node"));
-      case "Explain" -> new Explain(text(fields, "service"));
+      case "List" -> new ListInstances(fields.asText("service"), fields.asText("node"));
+      case "Explain" -> new Explain(fields.asText("service"));
       case "Export" -> new Export();
       case "Leave" -> new Leave();
       default -> null;
     };
-  }
-
-  private static String text(Map<?, ?> fields, String key) {
-    return Objects.toString(fields.get(key), "");
   }
 }

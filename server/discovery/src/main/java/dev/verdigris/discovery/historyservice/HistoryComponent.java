@@ -6,6 +6,7 @@ import dev.verdigris.access.Identity;
 import dev.verdigris.access.Resource;
 import dev.verdigris.access.Role;
 import dev.verdigris.admin.AdminRoute;
+import dev.verdigris.admin.RequestArguments;
 import dev.verdigris.component.Component;
 import dev.verdigris.component.Metric;
 import dev.verdigris.component.WebRoute;
@@ -119,7 +120,7 @@ final class HistoryComponent implements Component<HistoryConfig> {
     var fields = new HashMap<String, String>();
     request.parameters().forEach((name, values) -> fields.put(name, values.getLast()));
     try {
-      HistoryQuery query = HistoryRequest.parse(fields);
+      HistoryQuery query = HistoryRequest.parse(new RequestArguments(fields));
       boolean isFiltered = query.service().isEmpty() && user.policy() != null;
       if (!isFiltered && !user.allows(Access.READ, Resource.SERVICE, query.service())) {
         return WebResponses.error(

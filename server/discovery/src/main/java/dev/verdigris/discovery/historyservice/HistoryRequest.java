@@ -2,6 +2,7 @@ package dev.verdigris.discovery.historyservice;
 
 import dev.verdigris.admin.AdminRequest;
 import dev.verdigris.admin.JsonFields;
+import dev.verdigris.admin.RequestArguments;
 import dev.verdigris.discovery.history.HistoryQuery;
 import java.util.List;
 import java.util.Map;
@@ -32,31 +33,29 @@ public record HistoryRequest(HistoryQuery query) implements AdminRequest {
 
   /// Returns the request that `json` encodes, or null if it encodes another.
   public static @Nullable HistoryRequest fromJson(Object json) {
-    return JsonFields.at(json, "Service", "History") instanceof Map<?, ?> fields
-        ? new HistoryRequest(parse(fields))
-        : null;
+    RequestArguments fields = RequestArguments.at(json, "Service", "History");
+    return fields == null ? null : new HistoryRequest(parse(fields));
   }
 
   /// Reads the fields of the admin request, or the parameters of the HTTP route.
   ///
   /// @throws IllegalArgumentException if one is unknown or invalid
-  static HistoryQuery parse(Map<?, ?> fields) {
-    for (Object name : fields.keySet()) {
-      if (!List.of("service", "node", "since", "until", "cursor", "limit")
-          .contains(String.valueOf(name))) {
+  static HistoryQuery parse(RequestArguments fields) {
+    for (String name : fields.names()) {
+      if (!List.of("service", "node", "since", "until", "cursor", "limit").contains(name)) {
         throw new IllegalArgumentException("unknown parameter " + name);
       }
     }
     return new HistoryQuery(
-        JsonFields.text(fields, "service"),
-        JsonFields.text(fields, "node"),
+        JsonFields.text(fields.fields(), "service"),
+        JsonFields.text(fields.fields(), "node"),
         number(fields, "since", 0),
         number(fields, "until", Long.MAX_VALUE),
         number(fields, "cursor", 0),
         number(fields, "limit", HistoryQuery.LIMIT_MAX));
   }
 
-  private static long number(Map<?, ?> fields, String name, long absent) {
+  private static long number(RequestArguments fields, String name, long absent) {
     Object value = fields.get(name);
     try {
       return value == null ? absent : Long.parseLong(value.toString());
