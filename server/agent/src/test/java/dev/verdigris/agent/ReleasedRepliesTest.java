@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.verdigris.admin.AdminReply;
+import dev.verdigris.admin.ApplyActions;
 import dev.verdigris.admin.BlameReply;
 import dev.verdigris.admin.CancelReply;
 import dev.verdigris.admin.ConflictReply;
@@ -26,6 +27,7 @@ import dev.verdigris.admin.StatsReply;
 import dev.verdigris.admin.StatusReply;
 import dev.verdigris.admin.SyncStateReply;
 import dev.verdigris.admin.UnreachablePeerReply;
+import dev.verdigris.admin.VacuumProgress;
 import dev.verdigris.admin.VerifyProgress;
 import dev.verdigris.admin.VerifyReply;
 import dev.verdigris.admin.VersionCheckReply;
@@ -36,6 +38,7 @@ import dev.verdigris.bridge.GatewayReply;
 import dev.verdigris.bridge.HeldChangeReply;
 import dev.verdigris.discovery.admin.ExplanationReply;
 import dev.verdigris.discovery.admin.InstanceReply;
+import dev.verdigris.discovery.admin.RegistrationReply;
 import dev.verdigris.discovery.historyservice.HistoryReply;
 import dev.verdigris.json.JsonTrees;
 import dev.verdigris.pki.CaStatusReply;
@@ -52,6 +55,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Checks the reply records against frames that nodes of release 0.6.0 have sent. A record that writes
@@ -97,6 +101,21 @@ class ReleasedRepliesTest {
             : rewrite(frame.request(), released);
 
     assertThat("{\"Json\":" + JsonTrees.toText(written) + "}").isEqualTo(frame.text());
+  }
+
+  /// The recording lacks these requests, so their frames follow the source code of the release.
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          Vacuum | {"stage":"copying","done_bytes":4096,"all_bytes":8192}
+          ApplyActions | {"table":"t","columns":"p","action":"CASCADE","pending":3,"applied":2}
+          Service.Export | {"service":{"ID":"web-1","Name":"web","Tags":["a"],"Port":80}}
+          Service.Export | {"check":{"ID":"c","Name":"c","TTL":"10s"}}
+          """)
+  void recordKeepsTheFieldsOfTheRelease(String request, String value) {
+    recordWritesTheFrameThatItHasRead(new Frame(request, "{\"Json\":" + value + "}"));
   }
 
   @Test
@@ -153,6 +172,9 @@ class ReleasedRepliesTest {
       case "User.List" -> UserReply.fromJson(json);
       case "Service.List" -> InstanceReply.fromJson(json);
       case "Service.Explain" -> ExplanationReply.fromJson(json);
+      case "Service.Export" -> RegistrationReply.fromJson(json);
+      case "Vacuum" -> VacuumProgress.fromJson(json);
+      case "ApplyActions" -> ApplyActions.Count.fromJson(json);
       case "Service.History" -> HistoryReply.fromJson(json);
       case "Bridge.status" -> GatewayReply.fromJson(json);
       case "Bridge.held" -> HeldChangeReply.fromJson(json);
