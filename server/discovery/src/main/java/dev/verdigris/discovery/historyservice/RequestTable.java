@@ -35,6 +35,18 @@ record RequestTable(Connection connection) {
       ORDER BY number DESC
       """;
 
+  /// Keeps the newest requests of each client in turn, so that a busy program displaces only its own.
+  private static final String TRIM =
+      """
+      DELETE FROM requests WHERE number IN (
+        SELECT number FROM requests
+        ORDER BY row_number() OVER (PARTITION BY user, client, action ORDER BY number DESC), number DESC
+        LIMIT -1 OFFSET ?)
+      """;
+
+  /// Trimming sorts the table, so it happens only this often while the table fills once.
+  private static final int TRIMS_PER_FILL = 8;
+
   /// Creates the table only now, so that a full disk does not prevent reading an older file.
   void add(List<AuditEvent> events, long fileBytesMax) {
     if (events.isEmpty()) {
@@ -42,9 +54,13 @@ record RequestTable(Connection connection) {
     }
     connection.exec(SCHEMA);
     events.forEach(this::insert);
-    try (Statement trim =
-        connection.cached("DELETE FROM requests WHERE number <= last_insert_rowid() - ?")) {
-      trim.bindLong(1, fileBytesMax / FILE_BYTES_PER_REQUEST).run();
+    long requestsMax = fileBytesMax / FILE_BYTES_PER_REQUEST;
+    long step = requestsMax / TRIMS_PER_FILL;
+    long last = connection.query("SELECT max(number) FROM requests").number();
+    if (last / step != (last - events.size()) / step) {
+      try (Statement trim = connection.cached(TRIM)) {
+        trim.bindLong(1, requestsMax - step).run();
+      }
     }
   }
 

@@ -145,12 +145,27 @@ class HistoryWriterTest {
 
     assertThat(writer.readRequests(HistoryQuery.of(""), _ -> true))
         .extracting(AuditEvent::user)
-        .hasSize(64)
+        .hasSize(56)
         .startsWith("u99");
     assertThat(writer.readRequests(HistoryQuery.of("web"), _ -> true)).isEmpty();
     now += Duration.ofDays(8).toMillis();
     writer.flush();
     assertThat(writer.readRequests(HistoryQuery.of(""), _ -> true)).isEmpty();
+  }
+
+  @Test
+  void requestsOfABusyProgramDoNotDisplaceThatOfAPerson() throws IOException {
+    writer.add(new AuditEvent(now, "ana", "::1", Action.DELETE_KEYS, Target.named("web/*"), ""));
+    for (int i = 0; i < 300; i++) {
+      writer.add(new AuditEvent(now, "job", "::1", Action.DELETE_KEYS, Target.named("k" + i), ""));
+      runFor(2);
+      assertThat(writer.readRequests(HistoryQuery.of(""), _ -> true)).hasSizeLessThanOrEqualTo(64);
+    }
+
+    assertThat(writer.readRequests(HistoryQuery.of(""), _ -> true))
+        .extracting(each -> each.target().name())
+        .startsWith("k299", "k298")
+        .endsWith("web/*");
   }
 
   @Test
