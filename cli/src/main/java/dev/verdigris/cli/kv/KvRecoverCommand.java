@@ -87,6 +87,11 @@ final class KvRecoverCommand extends CliCommand implements Runnable {
     if (!keys.isEmpty()) {
       printList(KvCommand.DELETED_COLUMNS, keys, "");
     }
+    if (isPrefix && keys.stream().anyMatch(DeletedKeysRequest.Reply::isAtLimit)) {
+      printNotice(
+          "verdigris: this node's record of deleted keys is full, and may lack some of this"
+              + " deletion; to get the rest, repeat the command with --from BACKUP");
+    }
     return keys.size();
   }
 

@@ -19,13 +19,15 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class KvCommandTest {
+  private static final String SCHEMA = "CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY);";
+
   private static InProcessNode node;
   private static Path home;
 
   @BeforeAll
   static void start(@TempDir Path directory) throws Exception {
     home = directory;
-    node = new InProcessNode(directory, "CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY);");
+    node = new InProcessNode(directory, SCHEMA);
   }
 
   @AfterAll
@@ -164,6 +166,19 @@ class KvCommandTest {
   }
 
   @Test
+  void recoveryOfADeletionAboveTheSizeLimitWarnsThatKeysMayBeMissing(@TempDir Path directory)
+      throws Exception {
+    try (var full = new InProcessNode(directory, SCHEMA)) {
+      for (int i = 0; i < 64; i++) {
+        run(full, 0, "put large/" + i + " -", "x".repeat(512 << 10));
+      }
+      run(full, 0, "delete --recurse large/", "");
+
+      assertThat(run(full, 0, "recover --recurse large/ --dry-run", "")).contains("--from BACKUP");
+    }
+  }
+
+  @Test
   void deletionAfterAVacuumCanBeRecovered() {
     run(0, "put vacuumed x", "");
     assertThat(new Cli().execute(node.arguments("db", "vacuum"))).isZero();
@@ -172,10 +187,15 @@ class KvCommandTest {
   }
 
   private static String run(int exitCode, String line, String input) {
+    return run(node, exitCode, line, input);
+  }
+
+  private static String run(InProcessNode target, int exitCode, String line, String input) {
     var cli = new Cli();
     int result =
         cli.executeWithInput(
-            input.getBytes(StandardCharsets.UTF_8), node.arguments(("kv " + line).split(" ", -1)));
+            input.getBytes(StandardCharsets.UTF_8),
+            target.arguments(("kv " + line).split(" ", -1)));
     assertThat(result).as(cli.err()).isEqualTo(exitCode);
     return cli.out() + cli.err();
   }

@@ -14,32 +14,37 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /// Keeps the last value of each key that is deleted from a KV table, by a client or by a merge, so
 /// that the deletion can be undone. Thread-safe.
 ///
 /// The values are in a local table that clients cannot read. A temporary trigger fills it, so the
-/// file has no trigger that an earlier release would run.
+/// file has no trigger that an earlier release would run. No backup or snapshot has the table.
 public final class DeletedKeys {
   public static final Duration RETENTION = Duration.ofDays(7);
 
   /// [#prune] removes the oldest entries beyond this size.
   static final long BYTES_MAX = 32 << 20;
 
+  /// Pruning stops below the limit by up to the size of one entry.
+  private static final long FULL_BYTES_MIN = BYTES_MAX - (1 << 20);
+
   private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(30);
   private static final String NAME = ProtectedNames.DELETED_KEYS;
 
-  /// An entry counts 256 bytes besides its key and value, which also limits their number. `LIMIT`
-  /// keeps SQLite from flattening the subquery, and sorting the values with it.
+  /// An entry counts 256 bytes besides its key and value, which also limits their number.
+  private static final String ENTRY_BYTES = "256 + octet_length(key) + octet_length(value)";
+
+  /// `LIMIT` keeps SQLite from flattening the subquery, and sorting the values with it.
   private static final String EXPIRED =
       """
       SELECT id FROM (
         SELECT id, deleted_at, sum(bytes) OVER (ORDER BY deleted_at DESC, id DESC) AS total FROM (
-          SELECT rowid AS id, deleted_at, 256 + octet_length(key) + octet_length(value) AS bytes
-          FROM %s LIMIT -1))
+          SELECT rowid AS id, deleted_at, %s AS bytes FROM %s LIMIT -1))
       WHERE deleted_at < ?1 OR total > %d
       """
-          .formatted(NAME, BYTES_MAX);
+          .formatted(ENTRY_BYTES, NAME, BYTES_MAX);
 
   private final Store store;
   private final Writer writer;
@@ -90,6 +95,20 @@ public final class DeletedKeys {
                         new Entry(row.requireText(0), Instant.ofEpochSecond(row.columnLong(1)))));
   }
 
+  /// Returns the time of the oldest entry if the record is at its size limit. Other keys that were
+  /// deleted at that time may then be gone.
+  public Optional<Instant> oldestTimeIfFull() {
+    String query =
+        "SELECT min(deleted_at) FROM %s HAVING sum(%s) > ?1".formatted(NAME, ENTRY_BYTES);
+    return reads.readInternal(
+        reader ->
+            Optional.ofNullable(
+                reader
+                    .connection()
+                    .query(query, FULL_BYTES_MIN)
+                    .first(row -> Instant.ofEpochSecond(row.columnLong(0)))));
+  }
+
   /// Writes keys again in one replicated transaction, unless they exist.
   ///
   /// @return those that were written
@@ -134,6 +153,13 @@ public final class DeletedKeys {
       writer.runLocal(
           replica -> replica.writeLocalState(connection -> deleteExpired(connection, before)));
     }
+  }
+
+  /// Removes the record from a copy of the database, and overwrites its pages. A backup would keep
+  /// the values beyond their retention, and a node of 0.6.0 would show them to its clients.
+  static void eraseIn(Connection copy) {
+    copy.exec(
+        "PRAGMA secure_delete = ON; DROP TABLE IF EXISTS " + NAME + "; PRAGMA secure_delete = OFF");
   }
 
   private static void deleteExpired(Connection connection, long beforeUnixSeconds) {

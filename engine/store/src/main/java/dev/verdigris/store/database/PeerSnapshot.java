@@ -48,9 +48,16 @@ public final class PeerSnapshot {
   ///     remain at `target`
   public static void create(Path database, Path target, BooleanSupplier shouldStop) {
     DatabaseFiles.copyWithoutSync(database, target, shouldStop);
-    if (hasLocalObjects(target)) {
-      DatabaseFiles.rewrite(target, shouldStop, PeerSnapshot::dropLocalObjects);
-    }
+    boolean hasLocalObjects = hasLocalObjects(target);
+    DatabaseFiles.rewrite(
+        target,
+        shouldStop,
+        (sql, tables) -> {
+          DeletedKeys.eraseIn(sql.connection());
+          if (hasLocalObjects) {
+            dropLocalObjects(sql, tables);
+          }
+        });
   }
 
   /// Returns whether a database has any table, view or trigger that is not replicated, other

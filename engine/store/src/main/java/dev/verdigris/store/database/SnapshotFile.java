@@ -119,12 +119,18 @@ public final class SnapshotFile {
   }
 
   /// Removes the actor ID and the member list from a copy, so that any node started on it becomes a
-  /// new actor. Existing versions still belong to the previous actor.
+  /// new actor. Existing versions still belong to the previous actor. Also erases the [DeletedKeys].
   ///
   /// @param shouldStop polled frequently; once it is true, this method fails and the file is
   ///     unusable
   public static void removeActorId(Path copy, BooleanSupplier shouldStop) {
-    DatabaseFiles.rewrite(copy, shouldStop, NewIdentity::makeUnowned);
+    DatabaseFiles.rewrite(
+        copy,
+        shouldStop,
+        (sql, tables) -> {
+          DeletedKeys.eraseIn(sql.connection());
+          NewIdentity.makeUnowned(sql, tables);
+        });
   }
 
   /// Lets an existing actor continue in a snapshot that has no actor ID, with all versions that it
@@ -242,6 +248,7 @@ public final class SnapshotFile {
         (sql, replicated) -> {
           cluster.set(new MemberTable(sql).clusterId() + 1 & CLUSTER_ID_MAX);
           replicated.present().forEach(table -> tables.add(table.name()));
+          DeletedKeys.eraseIn(sql.connection());
           dropMetadata(sql, replicated, erased);
         });
     ContentDigest content;

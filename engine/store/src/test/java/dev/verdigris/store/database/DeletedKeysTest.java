@@ -5,9 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.verdigris.store.Deadline;
 import dev.verdigris.store.testing.TestStores;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -62,18 +66,48 @@ final class DeletedKeysTest {
   @Test
   void pruningAppliesTheSizeLimitAndTheRetention() {
     try (Store store = open(1)) {
-      for (int key = 1; key <= 8; key++) {
+      for (int key = 1; key <= 64; key++) {
         TestStores.write(
             store,
-            "INSERT INTO kv VALUES (%d, zeroblob(%d), 0)".formatted(key, DeletedKeys.BYTES_MAX / 8),
+            "INSERT INTO kv VALUES (%d, zeroblob(%d), 0)"
+                .formatted(key, DeletedKeys.BYTES_MAX / 64),
             "DELETE FROM kv");
       }
       DeletedKeys deleted = store.deletedKeys("kv");
 
       deleted.prune(Instant.now());
-      assertThat(deleted.list("")).map(DeletedKeys.Entry::key).hasSize(7).doesNotContain("1");
+      assertThat(deleted.oldestTimeIfFull()).contains(deleted.list("").getFirst().deletedAt());
+      assertThat(deleted.list("")).map(DeletedKeys.Entry::key).hasSize(63).doesNotContain("1");
       deleted.prune(Instant.now().plus(DeletedKeys.RETENTION).plusSeconds(1));
       assertThat(deleted.list("")).isEmpty();
+      assertThat(deleted.oldestTimeIfFull()).isEmpty();
+    }
+  }
+
+  @Test
+  void backupsAndSnapshotsForPeersHaveNoDeletedValue() throws IOException {
+    Path database = directory.resolve("1.db");
+    Path backup = directory.resolve("backup.db");
+    Path seed = directory.resolve("seed.db");
+    Path snapshot = directory.resolve("snapshot.db");
+    try (Store store = open(1)) {
+      TestStores.write(store, "INSERT INTO kv VALUES ('a', 'retired password', 0)");
+      TestStores.write(store, "INSERT INTO kv VALUES ('b', 'present password', 0)");
+      TestStores.write(store, "DELETE FROM kv WHERE key = 'a'");
+
+      SnapshotFile.copy(database, backup, () -> false);
+      SnapshotFile.removeActorId(backup, () -> false);
+      SnapshotFile.copy(database, seed, () -> false);
+      SnapshotFile.resetForNewCluster(seed, () -> false);
+      PeerSnapshot.create(database, snapshot, () -> false);
+      assertThat(store.deletedKeys("kv").list("")).hasSize(1);
+    }
+
+    for (Path copy : List.of(backup, seed, snapshot)) {
+      String bytes = Files.readString(copy, StandardCharsets.ISO_8859_1);
+      assertThat(Stream.of("retired password", "present password").filter(bytes::contains))
+          .as(copy.toString())
+          .containsExactly("present password");
     }
   }
 }

@@ -27,14 +27,19 @@ public record DeletedKeysRequest(
   }
 
   /// A key that is deleted, or has been recovered.
-  public record Reply(String key, Instant deletedAt) implements AdminReply {
+  ///
+  /// @param isAtLimit whether the size limit may have removed other keys of the same deletion
+  public record Reply(String key, Instant deletedAt, boolean isAtLimit) implements AdminReply {
     public static Reply fromJson(@Nullable Object json) {
       return new Reply(
-          JsonFields.text(json, "key"), Instant.parse(JsonFields.text(json, "deleted_at")));
+          JsonFields.text(json, "key"),
+          Instant.parse(JsonFields.text(json, "deleted_at")),
+          JsonFields.flag(json, "at_limit"));
     }
 
     @Override
     public void writeTo(FieldWriter json) {
+      json.put("at_limit", isAtLimit);
       json.put("deleted_at", deletedAt.toString());
       json.put("key", key);
     }

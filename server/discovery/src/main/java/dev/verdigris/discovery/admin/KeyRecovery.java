@@ -62,8 +62,12 @@ public final class KeyRecovery implements AdminHandler<DeletedKeysRequest> {
           case LIST -> selected;
           case RECOVER -> deleted.recover(selected);
         };
+    Instant completeSince =
+        deleted.oldestTimeIfFull().map(oldest -> oldest.plus(ONE_MISTAKE_MAX)).orElse(Instant.MIN);
     for (DeletedKeys.Entry each : result) {
-      replies.send(new DeletedKeysRequest.Reply(each.key(), each.deletedAt()));
+      replies.send(
+          new DeletedKeysRequest.Reply(
+              each.key(), each.deletedAt(), each.deletedAt().isBefore(completeSince)));
     }
   }
 
