@@ -156,6 +156,26 @@ def move_while_keys_change(host: Host) -> str:
     return command.log.read_text()
 
 
+def test_port_that_the_node_does_not_serve_fails_the_move_with_the_way_back(
+    directory: Path,
+) -> None:
+    """A variable of the node's service overrides the addresses that the take-over configures."""
+    with datacenter(directory, "a") as [host]:
+        host.set_up("init", VERDIGRIS__DISCOVERY__DNS_ADDR=f"{host.ip}:18600")
+        command: list[str | Path] = ["consul", "take-over", "--consul-config", host.consul_config]
+        printed = host.verdigris(*command, "--exec", f"kill {host.consul.pid}", status=1)
+        host.consul.stop()
+
+        assert f"failed: DNS over TCP at {host.ip}:{DNS_PORT}" in printed
+        assert "failed: HTTP" not in printed
+        assert "Took over" not in printed
+        assert re.search(r"move the host back with: .*consul take-over --undo", printed)
+
+        host.undo()
+        await_equal(lambda: addresses_of(host, "consul"), [host.ip])
+        assert not host.is_verdigris()
+
+
 @pytest.mark.slow
 def test_federated_host_moves_once_the_other_region_has_all_services(directory: Path) -> None:
     def federate(host: Host) -> None:
