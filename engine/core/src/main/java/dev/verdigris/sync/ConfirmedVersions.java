@@ -76,13 +76,16 @@ public final class ConfirmedVersions {
 
   /// Returns the versions that only this node may have.
   ///
-  /// @param ofEarlierActors the result of this method for the previous actor of the same process. Until a
-  ///     peer has sent its state, no other version from before the start counts: its run has reported it
-  public SortedMap<ActorId, RangeSet> unconfirmed(Map<ActorId, RangeSet> ofEarlierActors) {
+  /// The arguments apply until a peer has sent its state.
+  ///
+  /// @param confirmedEarlier the own versions that peers had confirmed when this actor last stopped
+  /// @param ofEarlierActors the result of this method for the previous actor of the same process
+  public SortedMap<ActorId, RangeSet> unconfirmed(
+      RangeSet confirmedEarlier, Map<ActorId, RangeSet> ofEarlierActors) {
     var unconfirmed = new TreeMap<>(inherited);
     RangeSet own = localState.get(self).completeVersions().minus(confirmedOwn);
     if (initial != null) {
-      own = own.minus(initial.versionsOf(self).completeVersions());
+      own = own.minus(confirmedEarlier);
       ofEarlierActors.forEach(
           (actor, versions) -> unconfirmed.merge(actor, versions, RangeSet::plus));
     }

@@ -120,6 +120,7 @@ final class ActorRuntime implements NodeContext, ReplicaVerifier.Host {
   private final ReplicaVerifier verifier;
   private final LargeRowLimits largeRows;
   private final HealthMonitor healthMonitor;
+  private final long confirmedAtLastStop;
   private volatile @Nullable Integer memberId;
 
   /// Null unless the node stops. An actor that only restarts keeps its database.
@@ -150,6 +151,7 @@ final class ActorRuntime implements NodeContext, ReplicaVerifier.Host {
         resources.add("transport preloader", TransportPreloader.begin(gossip, peerLink));
     storage = ActorStorage.open(settings, clock, inbox, resets, resources);
     Store store = storage.store();
+    confirmedAtLastStop = store.confirmedVersion();
     var firstCatchUp = FirstCatchUp.load(store, catchUp);
     catchUp.whenCaughtUp(firstCatchUp::save);
     resources.add("first catch-up", firstCatchUp::save);
@@ -407,7 +409,7 @@ final class ActorRuntime implements NodeContext, ReplicaVerifier.Host {
   }
 
   private void handOver(NodeHooks hooks) throws InterruptedException {
-    var handover = new Handover(this, unconfirmed);
+    var handover = new Handover(this, confirmedAtLastStop, unconfirmed);
     Deadline deadline = handoverDeadline;
     try {
       if (deadline != null) {

@@ -1,12 +1,15 @@
 package dev.verdigris.node.runtime;
 
 import dev.verdigris.model.ActorId;
+import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Epoch;
 import dev.verdigris.model.Position;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.protocol.Peer;
+import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.statemachine.NodeStateMachine;
 import dev.verdigris.store.Deadline;
+import dev.verdigris.store.StoreException;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,11 +30,14 @@ final class Handover {
   private static final System.Logger LOG = System.getLogger(Handover.class.getName());
 
   private final NodeContext node;
+  private final long confirmedAtLastStop;
   private final Map<ActorId, RangeSet> ofEarlierActors;
 
+  /// @param confirmedAtLastStop the version that an earlier [#run] has stored
   /// @param ofEarlierActors what the previous actor of this process has left [#unconfirmed]
-  Handover(NodeContext node, Map<ActorId, RangeSet> ofEarlierActors) {
+  Handover(NodeContext node, long confirmedAtLastStop, Map<ActorId, RangeSet> ofEarlierActors) {
     this.node = node;
+    this.confirmedAtLastStop = confirmedAtLastStop;
     this.ofEarlierActors = ofEarlierActors;
   }
 
@@ -43,13 +49,35 @@ final class Handover {
     awaitPeer(deadline.orWhen(() -> !isWorthWaiting()));
     boolean isStandalone =
         node.inspect(machine -> machine.peers().isEmpty() && !machine.isIsolated());
-    return isStandalone ? null : report(node.inspect(this::unconfirmed));
+    if (isStandalone) {
+      return null;
+    }
+    Map<ActorId, RangeSet> unconfirmed = node.inspect(this::unconfirmed);
+    saveConfirmed(unconfirmed.get(node.actor()));
+    return report(unconfirmed);
+  }
+
+  /// Lets the next run report the same writes if it meets no peer, and no others.
+  private void saveConfirmed(@Nullable RangeSet ownUnconfirmed) {
+    long head =
+        node.store().versionVector().getOrDefault(node.actor(), ActorVersions.EMPTY).head().value();
+    long confirmed = ownUnconfirmed == null ? head : ownUnconfirmed.ranges().getFirst().first() - 1;
+    try {
+      if (confirmed != confirmedAtLastStop) {
+        node.store().saveConfirmedVersion(confirmed);
+      }
+    } catch (StoreException | SqliteException _) {
+      // The store reports a full disk itself. The older value only makes the next run report more.
+    }
   }
 
   /// Returns the versions that only this node may have. The database does not record which actors it had in
   /// earlier runs, so those of any departed actor count, but only while a peer is up to confirm them.
   Map<ActorId, RangeSet> unconfirmed(NodeStateMachine machine) {
-    Map<ActorId, RangeSet> versions = machine.confirmedVersions().unconfirmed(ofEarlierActors);
+    RangeSet confirmedEarlier =
+        confirmedAtLastStop == 0 ? RangeSet.EMPTY : RangeSet.of(1, confirmedAtLastStop);
+    Map<ActorId, RangeSet> versions =
+        machine.confirmedVersions().unconfirmed(confirmedEarlier, ofEarlierActors);
     List<ActorId> peers = peers(machine);
     versions
         .keySet()

@@ -67,10 +67,33 @@ class HandoverTest {
     }
 
     try (NodeSupervisor alone = start("b", List.of())) {
-      var handover = new Handover(alone.current(), Map.of());
+      long confirmed = alone.current().store().confirmedVersion();
+      var handover = new Handover(alone.current(), confirmed, Map.of());
       assertThat(alone.current().inspect(handover::unconfirmed)).isEmpty();
     }
 
+    assertThat(reports).isEmpty();
+  }
+
+  @Test
+  void unconfirmedWriteIsReportedAtEachStopUntilAPeerHasIt() throws Exception {
+    try (NodeSupervisor last = start("a", List.of())) {
+      try (NodeSupervisor first = join("b", last)) {
+        Position written = insert(last, 1);
+        first.current().positions().awaitApplied(List.of(written), Deadline.after(TIMEOUT));
+      }
+      insert(last, 2);
+    }
+    reports.clear();
+
+    start("a", List.of()).close();
+    assertThat(reports).singleElement().asString().contains("confirmed 1 of its transactions");
+    reports.clear();
+
+    try (NodeSupervisor peer = start("b", List.of())) {
+      join("a", peer).close();
+    }
+    start("a", List.of()).close();
     assertThat(reports).isEmpty();
   }
 
