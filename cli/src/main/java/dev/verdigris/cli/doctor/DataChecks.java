@@ -126,7 +126,9 @@ public final class DataChecks {
                   + ", which this node's schema does not define; "
                   + unknown.cells()
                   + " values are in shadow storage",
-              "deploy the same schema files to all nodes and run `verdigris reload`"));
+              "deploy the same schema files to all nodes and run `verdigris reload`. If DDL has"
+                  + " dropped or replaced it, these are late writes, which"
+                  + " `verdigris_discarded_writes` lists on the node that made them"));
     }
     if (!schema.parked().isEmpty()) {
       findings.add(

@@ -95,7 +95,8 @@ final class ClientDdl {
               + " replaces a dropped table, so writes to that one which this node has not received"
               + " are discarded, and rows that they have deleted return. To keep them, use ALTER"
               + " TABLE, or send PRAGMA foreign_keys = OFF, CREATE TABLE, INSERT … SELECT with"
-              + " unchanged keys, DROP TABLE and ALTER TABLE … RENAME as one transaction");
+              + " unchanged keys, DROP TABLE without CASCADE and ALTER TABLE … RENAME as one"
+              + " transaction, in the sqlite dialect");
     }
 
     @Override
