@@ -5,12 +5,14 @@ import dev.verdigris.cli.discovery.HistoryTimes;
 import dev.verdigris.cli.support.CliCommand;
 import dev.verdigris.cli.support.CommandFailedException;
 import dev.verdigris.discovery.admin.DeletedKeysRequest;
+import dev.verdigris.discovery.admin.KeyRecovery;
 import dev.verdigris.discovery.consulapi.kv.KvStore;
 import dev.verdigris.store.SqlNames;
 import java.nio.file.Path;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -36,7 +38,8 @@ final class KvRecoverCommand extends CliCommand implements Runnable {
       paramLabel = "TIME",
       description =
           "Recover only the keys that were deleted since then: an age such as 90m, or a time as for"
-              + " `service history`.")
+              + " `service history`. Required if the keys were deleted more than a minute apart,"
+              + " unless you use --from.")
   private @Nullable String since;
 
   @Option(
@@ -91,6 +94,14 @@ final class KvRecoverCommand extends CliCommand implements Runnable {
       printNotice(
           "verdigris: this node's record of deleted keys is full, and may lack some of this"
               + " deletion; to get the rest, repeat the command with --from BACKUP");
+    }
+    if (isDryRun && start == null) {
+      Optional<String> refusal =
+          KeyRecovery.refusalWithoutTime(
+              keys.stream().map(DeletedKeysRequest.Reply::deletedAt).toList());
+      if (refusal.isPresent()) {
+        throw new CommandFailedException(refusal.get());
+      }
     }
     return keys.size();
   }

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.verdigris.cli.Cli;
 import dev.verdigris.cli.InProcessNode;
 import dev.verdigris.discovery.consulapi.kv.KvStore;
+import dev.verdigris.sqlite.Connection;
+import dev.verdigris.sqlite.OpenMode;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
@@ -149,6 +151,43 @@ class KvCommandTest {
     assertThat(run(0, "recover --recurse r/ --dry-run", "")).endsWith("would recover 2 keys\n");
     assertThat(run(0, "recover --recurse r/ --since 1h", "")).endsWith("recovered 2 keys\n");
     assertThat(run(0, "export r/", "")).isEqualTo(expected);
+  }
+
+  @Test
+  void dryRunListsSeparateDeletionsAndFailsLikeTheRecovery() {
+    List.of("s/intended", "s/mistake").forEach(key -> run(0, "put " + key + " x", ""));
+    run(0, "delete --recurse s/", "");
+    try (Connection file = Connection.open(home.resolve("state.db"), OpenMode.READ_WRITE)) {
+      file.exec(
+          "PRAGMA busy_timeout = 30000; UPDATE __vg_deleted_keys SET deleted_at = deleted_at - 67"
+              + " WHERE key = 's/intended'");
+    }
+
+    String refusal = run(1, "recover --recurse s/", "");
+    assertThat(run(1, "recover --recurse s/ --dry-run", ""))
+        .contains("s/intended", "s/mistake")
+        .doesNotContain("would recover")
+        .endsWith(refusal);
+
+    String offered = refusal.replaceFirst("(?s).*add (--since \\S+) for the 1 key .*", "$1");
+    run(0, "recover --recurse s/ --dry-run " + offered, "");
+    run(0, "recover --recurse s/ " + offered, "");
+    assertThat(run(0, "list s/", "")).isEqualTo("s/mistake\n");
+  }
+
+  @Test
+  void historyListsARecoveryButNotItsDryRun() {
+    run(0, "put h/key x", "");
+    run(0, "delete h/key", "");
+    run(0, "recover --recurse h/ --dry-run", "");
+    run(0, "recover --recurse h/", "");
+
+    var all = new Cli();
+    assertThat(all.execute(node.arguments("service", "history", "--requests"))).isZero();
+    assertThat(all.out()).containsOnlyOnce("from admin-socket recovered h/*: 1 key");
+    var ofService = new Cli();
+    assertThat(ofService.execute(node.arguments("service", "history", "web"))).isZero();
+    assertThat(ofService.out()).doesNotContain("recovered");
   }
 
   @Test

@@ -20,6 +20,7 @@ public record AuditEvent(
     REMOVE_NODE("removed"),
     LEAVE("withdrew and stopped"),
     DELETE_KEYS("deleted"),
+    RECOVER_KEYS("recovered"),
     EDIT_CATALOG("used SQL on"),
     /// Stands for the requests that [AuditLog] omits.
     EXCEED_LIMIT("exceeded the limit on recorded requests for");
@@ -63,7 +64,7 @@ public record AuditEvent(
 
   /// A user must be allowed to read everything that the event may name.
   public boolean isVisibleTo(Identity reader) {
-    if (action == Action.DELETE_KEYS) {
+    if (action == Action.DELETE_KEYS || action == Action.RECOVER_KEYS) {
       return reader.allowsAll(Access.READ, Resource.KEY, "");
     }
     return mayRead(reader, Resource.NODE, target.node)

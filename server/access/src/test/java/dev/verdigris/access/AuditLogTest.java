@@ -39,14 +39,15 @@ class AuditLogTest {
   @Test
   void eventIsHiddenFromAUserWhoCannotReadItsTarget() {
     var keys = new AuditEvent(0, "alice", "::1", Action.DELETE_KEYS, Target.named("k"), "");
+    var recovery = new AuditEvent(0, "alice", "::1", Action.RECOVER_KEYS, Target.named("k"), "");
     var service =
         new AuditEvent(0, "alice", "::1", Action.DEREGISTER, new Target("web", "a", "w1"), "");
     var keyReader =
         new Identity("bob", Role.READ, false, new Grants(List.of("discovery_kv"), List.of()));
     var stranger = new Identity("eve", Role.READ, false, null, new Policy(List.of()));
 
-    assertThat(Stream.of(keys, service).filter(each -> each.isVisibleTo(keyReader)))
-        .containsExactly(keys);
-    assertThat(List.of(keys, service)).noneMatch(each -> each.isVisibleTo(stranger));
+    assertThat(Stream.of(keys, recovery, service).filter(each -> each.isVisibleTo(keyReader)))
+        .containsExactly(keys, recovery);
+    assertThat(List.of(keys, recovery, service)).noneMatch(each -> each.isVisibleTo(stranger));
   }
 }

@@ -154,7 +154,7 @@ final class DiscoveryComponent implements Component<DiscoveryConfig> {
             readAuthorities(config.checkCaFile()),
             bugs,
             shutdown);
-    this.keyRecovery = new KeyRecovery(node.store());
+    this.keyRecovery = new KeyRecovery(node.store(), () -> audit);
     this.files = new DefinitionFiles(registry, node.problems(), node.scheduler());
   }
 

@@ -1,7 +1,11 @@
 package dev.verdigris.discovery.admin;
 
+import dev.verdigris.access.AuditEvent.Action;
+import dev.verdigris.access.AuditEvent.Target;
+import dev.verdigris.access.AuditLog;
 import dev.verdigris.admin.AdminHandler;
 import dev.verdigris.admin.AdminHandler.Replies;
+import dev.verdigris.component.Auditor;
 import dev.verdigris.component.Component;
 import dev.verdigris.discovery.tables.CatalogTables;
 import dev.verdigris.node.lifecycle.Scheduler;
@@ -15,6 +19,8 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Supplier;
 
 /// Maintains the node's record of deleted keys, and executes the requests for it. Thread-safe.
 public final class KeyRecovery implements AdminHandler<DeletedKeysRequest> {
@@ -25,8 +31,10 @@ public final class KeyRecovery implements AdminHandler<DeletedKeysRequest> {
   private static final Duration ONE_MISTAKE_MAX = Duration.ofMinutes(1);
 
   private final DeletedKeys deleted;
+  private final Supplier<AuditLog> audit;
 
-  public KeyRecovery(Store store) {
+  public KeyRecovery(Store store, Supplier<AuditLog> audit) {
+    this.audit = audit;
     deleted = store.deletedKeys(CatalogTables.KV);
   }
 
@@ -60,7 +68,7 @@ public final class KeyRecovery implements AdminHandler<DeletedKeysRequest> {
     List<DeletedKeys.Entry> result =
         switch (request.action()) {
           case LIST -> selected;
-          case RECOVER -> deleted.recover(selected);
+          case RECOVER -> recover(selected, request, Auditor.ofAdmin(audit.get(), replies));
         };
     Instant completeSince =
         deleted.oldestTimeIfFull().map(oldest -> oldest.plus(ONE_MISTAKE_MAX)).orElse(Instant.MIN);
@@ -69,6 +77,16 @@ public final class KeyRecovery implements AdminHandler<DeletedKeysRequest> {
           new DeletedKeysRequest.Reply(
               each.key(), each.deletedAt(), each.deletedAt().isBefore(completeSince)));
     }
+  }
+
+  private List<DeletedKeys.Entry> recover(
+      List<DeletedKeys.Entry> selected, DeletedKeysRequest request, Auditor auditor) {
+    List<DeletedKeys.Entry> written = deleted.recover(selected);
+    if (!written.isEmpty()) {
+      Target target = Target.named(request.key() + (request.isPrefix() ? "*" : ""));
+      auditor.record(Action.RECOVER_KEYS, target, keys(written.size()));
+    }
+    return written;
   }
 
   /// @param withPrefix oldest first
@@ -82,21 +100,40 @@ public final class KeyRecovery implements AdminHandler<DeletedKeysRequest> {
             .filter(each -> request.isPrefix() || each.key().equals(request.key()))
             .filter(each -> !each.deletedAt().isBefore(since))
             .toList();
-    if (request.action() == DeletedKeysRequest.Action.RECOVER
-        && request.since() == null
-        && !selected.isEmpty()) {
-      Instant first = selected.getFirst().deletedAt();
-      Instant last = selected.getLast().deletedAt();
-      if (first.plus(ONE_MISTAKE_MAX).isBefore(last)) {
-        throw new IllegalArgumentException(
-            "these keys were deleted between "
-                + first
-                + " and "
-                + last
-                + ", some perhaps on purpose; list them with --dry-run, and choose with --since"
-                + " TIME");
+    if (request.action() == DeletedKeysRequest.Action.RECOVER && request.since() == null) {
+      Optional<String> refusal =
+          refusalWithoutTime(selected.stream().map(DeletedKeys.Entry::deletedAt).toList());
+      if (refusal.isPresent()) {
+        throw new IllegalArgumentException(refusal.get());
       }
     }
     return selected;
+  }
+
+  /// Returns why a recovery without `--since` is rejected, or nothing if it is accepted.
+  ///
+  /// @param deletions the time at which each selected key was deleted, oldest first
+  public static Optional<String> refusalWithoutTime(List<Instant> deletions) {
+    List<Instant> newest =
+        deletions.stream()
+            .filter(each -> !each.plus(ONE_MISTAKE_MAX).isBefore(deletions.getLast()))
+            .toList();
+    if (newest.size() == deletions.size()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        "these keys were deleted more than a minute apart, some perhaps on purpose; add --since "
+            + newest.getFirst()
+            + " for the "
+            + keys(newest.size())
+            + " deleted last, or --since "
+            + deletions.getFirst()
+            + " for all "
+            + deletions.size()
+            + " that --dry-run lists");
+  }
+
+  private static String keys(int count) {
+    return count + (count == 1 ? " key" : " keys");
   }
 }

@@ -31,7 +31,7 @@ record RequestTable(Connection connection) {
       """
       SELECT time, user, client, action, service, node, target, detail FROM requests
       WHERE time BETWEEN ?1 AND ?2 AND (?3 = '' OR service IN (?3, '')) AND (?4 = '' OR node IN (?4, ''))
-        AND (action <> 'DELETE_KEYS' OR ?3 || ?4 = '')
+        AND (action NOT IN ('DELETE_KEYS', 'RECOVER_KEYS') OR ?3 || ?4 = '')
       ORDER BY number DESC
       """;
 

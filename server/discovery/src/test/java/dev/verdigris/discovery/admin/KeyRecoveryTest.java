@@ -22,6 +22,21 @@ class KeyRecoveryTest {
     assertThat(KeyRecovery.select(both, recover(intended.deletedAt()))).isEqualTo(both);
   }
 
+  @Test
+  void refusalOffersTheLastMinuteOfDeletionsAndAllOfThem() {
+    Instant first = Instant.parse("2026-05-01T12:00:00Z");
+
+    assertThat(KeyRecovery.refusalWithoutTime(List.of())).isEmpty();
+    assertThat(KeyRecovery.refusalWithoutTime(List.of(first, first.plusSeconds(60)))).isEmpty();
+    assertThat(
+            KeyRecovery.refusalWithoutTime(
+                    List.of(first, first.plusSeconds(65), first.plusSeconds(67)))
+                .orElseThrow())
+        .contains(
+            "--since 2026-05-01T12:01:05Z for the 2 keys deleted last",
+            "--since 2026-05-01T12:00:00Z for all 3");
+  }
+
   private static DeletedKeysRequest recover(@Nullable Instant since) {
     return new DeletedKeysRequest(DeletedKeysRequest.Action.RECOVER, "web/", true, since);
   }
