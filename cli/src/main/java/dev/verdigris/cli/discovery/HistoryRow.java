@@ -12,7 +12,8 @@ import java.util.Objects;
 /// @param event equal for the changes that have a similar cause and time
 /// @param count the number of changes, which is above 1 if the instance has flapped
 /// @param after the instance's state after the last change
-/// @param between what has interrupted that state, if the instance has flapped
+/// @param between the cause of the last interruption of that state, if the instance has flapped;
+///     empty in a summary of release 0.6.0
 /// @param newAddress empty unless the instance has just appeared
 public record HistoryRow(
     long timeMillis,
@@ -23,6 +24,7 @@ public record HistoryRow(
     String service,
     String id,
     String node,
+    String datacenter,
     String after,
     String reason,
     String detail,
@@ -46,13 +48,13 @@ public record HistoryRow(
   static HistoryRow ofRequest(HistoryReply.Request request) {
     long time = request.timeMillis();
     return new HistoryRow(
-        time, time, 0, 1, "request", "", "", "", "", request.description(), "", "", "");
+        time, time, 0, 1, "request", "", "", "", "", "", request.description(), "", "", "");
   }
 
   public static HistoryRow of(HistoryReply.Entry entry) {
     return switch (entry) {
       case HistoryReply.Gap(var until, var since, var reason) ->
-          new HistoryRow(until, since, 0, 0, "gap", "", "", "", "", reason, "", "", "");
+          new HistoryRow(until, since, 0, 0, "gap", "", "", "", "", "", reason, "", "", "");
       case HistoryReply.Change change ->
           new HistoryRow(
               change.timeMillis(),
@@ -63,6 +65,7 @@ public record HistoryRow(
               change.service(),
               change.id(),
               change.node(),
+              change.datacenter(),
               change.after(),
               change.reason(),
               change.detail(),

@@ -150,7 +150,9 @@ final class ServiceHistoryCommand extends CliCommand implements Runnable {
     if (rows.isEmpty() && !(service + node).isEmpty()) {
       printNotice("verdigris: an unknown name has no changes either; see `verdigris service list`");
     }
-    printHint("verdigris: a request and its user are listed only on the node that received it");
+    printHint(
+        "Each node lists only its own requests. To find a user, run `verdigris service history"
+            + " --requests` on the instance's node, or on the node that got the request.");
   }
 
   /// Returns a Unix time in milliseconds.

@@ -110,7 +110,7 @@ class ServiceCommandTest {
             "entered  web/w1 on a: it was registered",
             "left     web/w1 on a: it is in maintenance: deploy",
             "entered  web/w1 on a: its maintenance ended",
-            "left     web/w1 on a: it was deregistered");
+            "left     web/w1 on a: its registration was changed or removed");
     assertThat(run("history web --json")).contains("\"address\": \"[::1]:80\"");
     assertThat(run("history web --node b")).doesNotContain("w1");
     assertThat(run("history web --until 2020-01-01T10:00+02:00")).startsWith("No changes");

@@ -317,7 +317,7 @@ public final class HistoryRecorder implements AutoCloseable {
     }
     return instance.isFromSql()
         ? "the query " + instance.query() + " no longer returns its row"
-        : "it was deregistered or replaced";
+        : "its registration was changed or removed";
   }
 
   private static String lowercase(String name) {
