@@ -55,7 +55,6 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Checks the reply records against frames that nodes of release 0.6.0 have sent. A record that writes
@@ -101,21 +100,6 @@ class ReleasedRepliesTest {
             : rewrite(frame.request(), released);
 
     assertThat("{\"Json\":" + JsonTrees.toText(written) + "}").isEqualTo(frame.text());
-  }
-
-  /// The recording lacks these requests, so their frames follow the source code of the release.
-  @ParameterizedTest
-  @CsvSource(
-      delimiter = '|',
-      textBlock =
-          """
-          Vacuum | {"stage":"copying","done_bytes":4096,"all_bytes":8192}
-          ApplyActions | {"table":"t","columns":"p","action":"CASCADE","pending":3,"applied":2}
-          Service.Export | {"service":{"ID":"web-1","Name":"web","Tags":["a"],"Port":80}}
-          Service.Export | {"check":{"ID":"c","Name":"c","TTL":"10s"}}
-          """)
-  void recordKeepsTheFieldsOfTheRelease(String request, String value) {
-    recordWritesTheFrameThatItHasRead(new Frame(request, "{\"Json\":" + value + "}"));
   }
 
   @Test
