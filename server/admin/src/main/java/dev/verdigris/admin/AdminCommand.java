@@ -3,7 +3,6 @@ package dev.verdigris.admin;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.DbVersion;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -177,10 +176,12 @@ public sealed interface AdminCommand extends AdminRequest
 
     @Override
     public Object toJson() {
-      var arguments = new LinkedHashMap<String, @Nullable Object>();
-      arguments.put("hash", hash);
-      arguments.put("id", id);
-      return Map.of(GROUP, Map.of(NAME, arguments));
+      return Map.of(GROUP, Map.of(NAME, FieldWriter.object(this::writeArguments)));
+    }
+
+    private void writeArguments(FieldWriter json) {
+      json.put("hash", hash);
+      json.put("id", id);
     }
 
     private static @Nullable DescribeLiveQuery parse(Object json) {

@@ -29,7 +29,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.LockSupport;
@@ -336,9 +335,7 @@ public final class AdminSocket implements AutoCloseable {
 
     @Override
     public void json(@Nullable Object value) throws IOException {
-      var frame = new TreeMap<String, @Nullable Object>();
-      frame.put("Json", value);
-      writeFrame(client, frame);
+      writeFrame(client, Collections.singletonMap("Json", value));
     }
   }
 

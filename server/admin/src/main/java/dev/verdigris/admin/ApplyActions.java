@@ -1,6 +1,5 @@
 package dev.verdigris.admin;
 
-import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -13,10 +12,12 @@ public record ApplyActions(@Nullable String table, boolean isDryRun) implements 
 
   @Override
   public Object toJson() {
-    var arguments = new LinkedHashMap<String, @Nullable Object>();
-    arguments.put("table", table);
-    arguments.put("dry_run", isDryRun);
-    return Map.of(NAME, arguments);
+    return Map.of(NAME, FieldWriter.object(this::writeArguments));
+  }
+
+  private void writeArguments(FieldWriter json) {
+    json.put("table", table);
+    json.put("dry_run", isDryRun);
   }
 
   static @Nullable ApplyActions parse(Object json) {

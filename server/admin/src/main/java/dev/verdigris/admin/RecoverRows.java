@@ -1,6 +1,5 @@
 package dev.verdigris.admin;
 
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -18,15 +17,17 @@ public record RecoverRows(
 
   @Override
   public Object toJson() {
-    var arguments = new LinkedHashMap<String, @Nullable Object>();
-    arguments.put("from", from);
-    arguments.put("table", table);
-    arguments.put("where", where);
-    arguments.put("dry_run", isDryRun);
+    return Map.of(NAME, FieldWriter.object(this::writeArguments));
+  }
+
+  private void writeArguments(FieldWriter json) {
+    json.put("from", from);
+    json.put("table", table);
+    json.put("where", where);
+    json.put("dry_run", isDryRun);
     if (onlyMissing) { // 0.6.0 rejects the field
-      arguments.put("only_missing", true);
+      json.put("only_missing", true);
     }
-    return Map.of(NAME, arguments);
   }
 
   /// An unknown or mistyped argument is rejected, since ignoring it would write more than intended.

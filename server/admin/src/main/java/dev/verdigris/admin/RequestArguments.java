@@ -36,6 +36,11 @@ public record RequestArguments(Map<?, ?> fields) {
     return fields.get(name);
   }
 
+  /// Returns an empty string if the argument is absent or has another type.
+  public String text(String name) {
+    return JsonFields.text(fields, name);
+  }
+
   /// Returns any value as a string, which is empty if the argument is absent.
   public String asText(String name) {
     return Objects.toString(get(name), "");

@@ -1,6 +1,5 @@
 package dev.verdigris.admin;
 
-import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -18,11 +17,13 @@ public record VerifyClusterRequest(@Nullable String table, boolean repair, boole
 
   @Override
   public Object toJson() {
-    var arguments = new LinkedHashMap<String, @Nullable Object>();
-    arguments.put("table", table);
-    arguments.put("repair", repair);
-    arguments.put("skip_down", skipDown);
-    return Map.of("Cluster", Map.of("Verify", arguments));
+    return Map.of("Cluster", Map.of("Verify", FieldWriter.object(this::writeArguments)));
+  }
+
+  private void writeArguments(FieldWriter json) {
+    json.put("table", table);
+    json.put("repair", repair);
+    json.put("skip_down", skipDown);
   }
 
   /// Returns null if `json` is another request, or has an argument of the wrong type.

@@ -1,7 +1,7 @@
 package dev.verdigris.bridge;
 
 import dev.verdigris.admin.AdminRequest;
-import dev.verdigris.admin.JsonFields;
+import dev.verdigris.admin.RequestArguments;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -11,9 +11,10 @@ import org.jspecify.annotations.Nullable;
 /// @param name the bridge, which `status` ignores
 public record BridgeRequest(String action, String name) implements AdminRequest {
   static @Nullable BridgeRequest fromJson(Object json) {
-    return JsonFields.at(json, "Bridge") instanceof Map<?, ?> fields
-        ? new BridgeRequest(JsonFields.text(fields, "action"), JsonFields.text(fields, "name"))
-        : null;
+    RequestArguments arguments = RequestArguments.at(json, "Bridge");
+    return arguments == null
+        ? null
+        : new BridgeRequest(arguments.text("action"), arguments.text("name"));
   }
 
   @Override

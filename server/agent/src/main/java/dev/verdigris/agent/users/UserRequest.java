@@ -1,10 +1,10 @@
 package dev.verdigris.agent.users;
 
 import dev.verdigris.admin.AdminRequest;
+import dev.verdigris.admin.FieldWriter;
 import dev.verdigris.admin.JsonFields;
 import dev.verdigris.admin.RequestArguments;
 import java.time.Instant;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -30,19 +30,21 @@ public sealed interface UserRequest extends AdminRequest {
   /// @param token a hash
   record Replacement(
       String name, @Nullable String policy, @Nullable String token, @Nullable Instant expiry) {
-    public Map<String, @Nullable Object> toJson() {
-      var json = new LinkedHashMap<String, @Nullable Object>();
+    public Object toJson() {
+      return FieldWriter.object(this::writeTo);
+    }
+
+    private void writeTo(FieldWriter json) {
       json.put("name", name);
       json.put("policy", policy);
       json.put("token", token);
       json.put("expiry", expiry == null ? null : expiry.toString());
-      return json;
     }
 
     private static Replacement of(RequestArguments json) {
       String expiry = json.optional("expiry", String.class);
       return new Replacement(
-          JsonFields.text(json.fields(), "name"),
+          json.text("name"),
           json.optional("policy", String.class),
           json.optional("token", String.class),
           expiry == null ? null : Instant.parse(expiry));
@@ -102,8 +104,11 @@ public sealed interface UserRequest extends AdminRequest {
       return policy == null && !noPolicy ? verb : verb + "WithPolicy";
     }
 
-    private Map<String, @Nullable Object> toJson(String name) {
-      var json = new LinkedHashMap<String, @Nullable Object>();
+    private Object toJson(String verb, String name) {
+      return Map.of(command(verb), FieldWriter.object(json -> writeTo(json, name)));
+    }
+
+    private void writeTo(FieldWriter json, String name) {
       json.put("name", name);
       json.put("role", role);
       json.put("register", register);
@@ -116,7 +121,6 @@ public sealed interface UserRequest extends AdminRequest {
       json.put("revoke", revoke);
       json.put("policy", policy);
       json.put("no_policy", noPolicy);
-      return json;
     }
 
     private static Changes of(RequestArguments json) {
@@ -140,8 +144,8 @@ public sealed interface UserRequest extends AdminRequest {
     return Map.of(
         "User",
         switch (this) {
-          case Add(var name, var changes) -> Map.of(changes.command("Add"), changes.toJson(name));
-          case Set(var name, var changes) -> Map.of(changes.command("Set"), changes.toJson(name));
+          case Add(var name, var changes) -> changes.toJson("Add", name);
+          case Set(var name, var changes) -> changes.toJson("Set", name);
           case Remove(var name) -> Map.of("Remove", Map.of("name", name));
           case ListUsers() -> "List";
           case Replace(var users) ->
