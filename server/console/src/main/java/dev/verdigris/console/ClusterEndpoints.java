@@ -16,7 +16,6 @@ import dev.verdigris.sync.PeerLag;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -38,30 +37,27 @@ final class ClusterEndpoints {
 
   /// Returns the health of this node, and the counters for the charts. It also responds while the
   /// event loop is stalled.
-  Map<String, @Nullable Object> status() throws InterruptedException {
+  StatusView status() throws InterruptedException {
     measureDelays();
     ProtocolSample sample = node.protocolSample();
     Map<ActorId, ActorVersions> versions = node.store().versionVector();
     long local = head(versions, node.actor());
-    var json = new LinkedHashMap<String, @Nullable Object>();
-    json.put("actor_id", node.actor().toUuidString());
-    json.put("address", Addresses.of(node.gossipAddress()).toString());
-    json.put("ready", node.catchUp().isReady());
-    json.put(
-        "problems",
-        node.problems().list().stream().map(each -> ProblemReply.of(each).toJson()).toList());
     SwimStats membership = sample.stats().swim();
-    json.put("alive", membership.alive() + 1);
-    json.put("suspect", membership.suspected());
-    json.put("down", sample.missingMembers());
-    json.put("missing_versions", sample.lag().versions());
-    json.put("missing_ms", millis(sample.lag().age()));
-    json.put("disk_free_bytes", node.store().diskSpace().freeBytes());
-    json.put("monotonic_ms", System.nanoTime() / 1e6);
-    json.put("local_versions", local);
-    json.put("remote_versions", storedCount(versions) - local);
-    json.put("delay_buckets", delays.buckets());
-    return json;
+    return new StatusView(
+        node.actor().toUuidString(),
+        Addresses.of(node.gossipAddress()).toString(),
+        node.catchUp().isReady(),
+        node.problems().list().stream().map(ProblemReply::of).toList(),
+        membership.alive() + 1,
+        membership.suspected(),
+        sample.missingMembers(),
+        sample.lag().versions(),
+        millis(sample.lag().age()),
+        node.store().diskSpace().freeBytes(),
+        System.nanoTime() / 1e6,
+        local,
+        storedCount(versions) - local,
+        delays.buckets());
   }
 
   /// Starts at the first request, so that a node whose console nobody opens measures nothing.

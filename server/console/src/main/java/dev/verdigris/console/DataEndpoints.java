@@ -2,7 +2,6 @@ package dev.verdigris.console;
 
 import dev.verdigris.access.Identity;
 import dev.verdigris.component.SqlAccess;
-import dev.verdigris.model.Timestamp;
 import dev.verdigris.schema.SchemaView;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.sqlite.Statement;
@@ -13,14 +12,11 @@ import dev.verdigris.store.SqlNames;
 import dev.verdigris.store.TablePolicy;
 import dev.verdigris.store.database.Store;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /// The data of the data view that SQL does not provide: the tables that a user may read, and the
 /// writers of a row.
@@ -125,7 +121,7 @@ record DataEndpoints(Store store) {
 
   /// Returns the last write to each cell of a row. The parameter `key` is repeated for each key
   /// column; see [Store#blame].
-  Map<String, @Nullable Object> blame(Identity user, Parameters parameters) {
+  BlameView blame(Identity user, Parameters parameters) {
     String table = parameters.text("table");
     if (!TablePolicy.mayRead(table, user::mayReadTable)) {
       throw new RequestRejectedException(
@@ -142,31 +138,6 @@ record DataEndpoints(Store store) {
     if (row == null) {
       throw new RequestRejectedException(404, "this node has no record of the row");
     }
-    var json = new LinkedHashMap<String, @Nullable Object>();
-    json.put("deleted_by", json(row.deletion()));
-    json.put("cells", row.cells().stream().map(DataEndpoints::json).toList());
-    return json;
-  }
-
-  private static Map<String, @Nullable Object> json(RowBlame.Cell cell) {
-    var json = new LinkedHashMap<String, @Nullable Object>();
-    json.put("column", cell.column());
-    json.put("column_version", cell.columnVersion());
-    json.put("written_by", json(cell.write()));
-    return json;
-  }
-
-  private static @Nullable Map<String, @Nullable Object> json(RowBlame.@Nullable Write write) {
-    if (write == null) {
-      return null;
-    }
-    Timestamp time = write.time();
-    var json = new LinkedHashMap<String, @Nullable Object>();
-    json.put("actor_id", write.actor().toUuidString());
-    json.put("local", write.isLocal());
-    json.put("address", write.address());
-    json.put("version", write.version());
-    json.put("time", time == null ? null : Instant.ofEpochMilli(time.unixMillis()).toString());
-    return json;
+    return BlameView.of(row);
   }
 }
