@@ -9,7 +9,6 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
 
@@ -78,15 +77,14 @@ public final class AdminClient implements AutoCloseable {
     if ("Success".equals(reply)) {
       return true;
     }
-    Map<?, ?> fields = Json.asMap(reply);
-    if (fields.containsKey("Error")) {
-      Object message = Json.asMap(fields.get("Error")).get("msg");
+    if (Json.has(reply, "Error")) {
+      Object message = Json.field(Json.field(reply, "Error"), "msg");
       throw new ClientException(0, String.valueOf(message));
     }
-    if (fields.containsKey("Log")) {
-      replies.log(String.valueOf(Json.asMap(fields.get("Log")).get("msg")));
+    if (Json.has(reply, "Log")) {
+      replies.log(String.valueOf(Json.field(Json.field(reply, "Log"), "msg")));
     } else {
-      replies.json(fields.get("Json"));
+      replies.json(Json.field(reply, "Json"));
     }
     return false;
   }

@@ -99,8 +99,14 @@ final class Json {
     }
   }
 
-  static Map<?, ?> asMap(@Nullable Object value) {
-    return value instanceof Map<?, ?> map ? map : Map.of();
+  /// Returns the value of a field, or null if it is absent or `json` is not an object.
+  static @Nullable Object field(@Nullable Object json, String name) {
+    return json instanceof Map<?, ?> object ? object.get(name) : null;
+  }
+
+  /// Returns whether `json` is an object with this field, even if its value is null.
+  static boolean has(@Nullable Object json, String name) {
+    return json instanceof Map<?, ?> object && object.containsKey(name);
   }
 
   static List<?> asList(@Nullable Object value) {

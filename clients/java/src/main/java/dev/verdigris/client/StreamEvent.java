@@ -35,28 +35,27 @@ sealed interface StreamEvent {
   record Unknown() implements StreamEvent {}
 
   static StreamEvent fromJson(@Nullable Object json) {
-    Map<?, ?> event = Json.asMap(json);
-    if (event.get("columns") instanceof List<?> names) {
+    if (Json.field(json, "columns") instanceof List<?> names) {
       return new Columns(names.stream().map(String::valueOf).toList());
-    } else if (event.get("row") instanceof List<?> row) {
+    } else if (Json.field(json, "row") instanceof List<?> row) {
       return new Row(id(row.get(0)), row.get(1), sortKey(row, 2));
-    } else if (event.get("eoq") instanceof Map<?, ?> end) {
+    } else if (Json.field(json, "eoq") instanceof Map<?, ?> end) {
       return new EndOfQuery(
           id(end.get("change_id")),
           end.get("time") instanceof Number seconds ? seconds.doubleValue() : 0);
-    } else if (event.containsKey("eob")) {
+    } else if (Json.has(json, "eob")) {
       return new EndOfBatch();
-    } else if (event.get("change") instanceof List<?> change && change.size() >= 4) {
+    } else if (Json.field(json, "change") instanceof List<?> change && change.size() >= 4) {
       return new Change(
           String.valueOf(change.get(0)),
           id(change.get(1)),
           change.get(2),
           id(change.get(3)),
           sortKey(change, 4));
-    } else if (event.get("notify") instanceof List<?> change && change.size() == 2) {
+    } else if (Json.field(json, "notify") instanceof List<?> change && change.size() == 2) {
       return new Notification("delete".equals(change.get(0)), change.get(1));
     }
-    return event.containsKey("error") ? new Failure(event.get("error")) : new Unknown();
+    return Json.has(json, "error") ? new Failure(Json.field(json, "error")) : new Unknown();
   }
 
   private static long id(@Nullable Object json) {

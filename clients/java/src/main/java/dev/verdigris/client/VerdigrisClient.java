@@ -13,7 +13,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
@@ -185,35 +184,34 @@ public final class VerdigrisClient {
     try (body;
         JsonParser json = Json.parser(body)) {
       json.nextToken();
-      Map<?, ?> response = Json.asMap(JsonTree.read(json));
+      Object response = JsonTree.read(json);
       readToEnd(json);
       var rows = new ArrayList<Long>();
       var returned = new ArrayList<Returned>();
-      for (Object each : Json.asList(response.get("results"))) {
-        Map<?, ?> result = Json.asMap(each);
-        rows.add(result.get("rows_affected") instanceof Long count ? count : 0L);
+      for (Object result : Json.asList(Json.field(response, "results"))) {
+        rows.add(Json.field(result, "rows_affected") instanceof Long count ? count : 0L);
         returned.add(returned(result));
       }
-      if (response.get("notices") instanceof List<?> messages) {
+      if (Json.field(response, "notices") instanceof List<?> messages) {
         messages.forEach(notice -> notices.accept(String.valueOf(notice)));
       }
       return new TransactionResult(
           rows,
-          response.get("time") instanceof Number seconds ? seconds.doubleValue() : 0,
-          response.get("version") instanceof Long version ? version : null,
-          String.valueOf(response.get("actor_id")),
+          Json.field(response, "time") instanceof Number seconds ? seconds.doubleValue() : 0,
+          Json.field(response, "version") instanceof Long version ? version : null,
+          String.valueOf(Json.field(response, "actor_id")),
           returned);
     }
   }
 
-  private static Returned returned(Map<?, ?> result) {
-    if (!result.containsKey("columns") && !result.containsKey("last_insert_rowid")) {
+  private static Returned returned(@Nullable Object result) {
+    if (!Json.has(result, "columns") && !Json.has(result, "last_insert_rowid")) {
       return Returned.NOTHING;
     }
     return new Returned(
-        strings(result.get("columns")),
-        Json.asList(result.get("rows")).stream().map(Json::values).toList(),
-        Json.value(result.get("last_insert_rowid")) instanceof Long key ? key : null);
+        strings(Json.field(result, "columns")),
+        Json.asList(Json.field(result, "rows")).stream().map(Json::values).toList(),
+        Json.value(Json.field(result, "last_insert_rowid")) instanceof Long key ? key : null);
   }
 
   private static List<String> strings(@Nullable Object json) {
@@ -356,10 +354,9 @@ public final class VerdigrisClient {
   static ClientException errorResponse(int status, InputStream in) throws IOException {
     byte[] body = in.readNBytes(ERROR_BYTES_MAX);
     try (JsonParser json = Json.parser(new ByteArrayInputStream(body))) {
-      Map<?, ?> response = Json.asMap(json.nextToken() == null ? null : JsonTree.read(json));
-      List<?> results = Json.asList(response.get("results"));
-      Object error =
-          results.isEmpty() ? response.get("error") : Json.asMap(results.get(0)).get("error");
+      Object response = json.nextToken() == null ? null : JsonTree.read(json);
+      List<?> results = Json.asList(Json.field(response, "results"));
+      Object error = Json.field(results.isEmpty() ? response : results.get(0), "error");
       if (error != null) {
         return ClientException.decode(status, error);
       }
