@@ -14,15 +14,13 @@ import dev.verdigris.store.database.DatabaseCheck;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Option;
+import tools.jackson.core.JsonGenerator;
 
 /// Checks the consistency of a node's database. The node may be running.
 @Command(
@@ -44,7 +42,7 @@ public final class DbCheckCommand extends CliCommand implements Callable<Integer
     PrintWriter out = out();
     CheckReport report = check(file);
     if (json) {
-      out.print(PrettyJson.of(json(file, report)) + "\n");
+      out.print(PrettyJson.generate(writer -> write(writer, file, report)) + "\n");
     } else {
       report.findings().forEach(finding -> out.print(finding + "\n"));
       out.print(summary(report));
@@ -103,28 +101,36 @@ public final class DbCheckCommand extends CliCommand implements Callable<Integer
         .formatted(findingCount, findingCount == 1 ? "finding" : "findings", rest, totals);
   }
 
-  private static Map<String, @Nullable Object> json(Path file, CheckReport report) {
-    var json = new LinkedHashMap<String, @Nullable Object>();
-    json.put("database", file.toString());
-    json.put("clean", report.isClean());
-    json.put("tables", report.tables());
-    json.put("rows", report.rows());
-    json.put("clocks", report.clocks());
-    json.put("logged_rows", report.logged());
-    json.put("sites", report.sites());
-    json.put("findings", report.findings().stream().map(DbCheckCommand::json).toList());
-    json.put("not_shown", report.notShown());
-    return json;
+  private static void write(JsonGenerator json, Path file, CheckReport report) {
+    json.writeStartObject();
+    json.writeStringProperty("database", file.toString());
+    json.writeBooleanProperty("clean", report.isClean());
+    json.writeNumberProperty("tables", report.tables());
+    json.writeNumberProperty("rows", report.rows());
+    json.writeNumberProperty("clocks", report.clocks());
+    json.writeNumberProperty("logged_rows", report.logged());
+    json.writeNumberProperty("sites", report.sites());
+    json.writeArrayPropertyStart("findings");
+    report.findings().forEach(finding -> write(json, finding));
+    json.writeEndArray();
+    json.writeNumberProperty("not_shown", report.notShown());
+    json.writeEndObject();
   }
 
-  private static Map<String, @Nullable Object> json(Finding finding) {
-    var json = new LinkedHashMap<String, @Nullable Object>();
-    json.put("part", finding.part().name().toLowerCase(Locale.ROOT));
-    json.put("table", finding.table());
-    json.put("key", finding.key());
-    json.put("site", finding.site());
-    json.put("version", finding.version());
-    json.put("message", finding.message());
-    return json;
+  /// The generator writes a null string as JSON's null.
+  private static void write(JsonGenerator json, Finding finding) {
+    json.writeStartObject();
+    json.writeStringProperty("part", finding.part().name().toLowerCase(Locale.ROOT));
+    json.writeStringProperty("table", finding.table());
+    json.writeStringProperty("key", finding.key());
+    json.writeStringProperty("site", finding.site());
+    Long version = finding.version();
+    if (version == null) {
+      json.writeNullProperty("version");
+    } else {
+      json.writeNumberProperty("version", version.longValue());
+    }
+    json.writeStringProperty("message", finding.message());
+    json.writeEndObject();
   }
 }

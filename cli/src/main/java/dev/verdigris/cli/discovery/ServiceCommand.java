@@ -21,7 +21,6 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -55,14 +54,13 @@ public final class ServiceCommand extends CommandGroup {
           @Nullable String file,
       @Mixin ServiceOptions options)
       throws IOException {
-    Map<String, @Nullable Object> fromOptions = options.toJson();
-    if (file == null ? !fromOptions.containsKey("name") : !fromOptions.isEmpty()) {
+    if (file == null ? !options.hasName() : !options.isEmpty()) {
       throw usageError(
           "register", "Specify either a definition file, or --name and further options");
     }
     Object document;
     try {
-      document = file == null ? fromOptions : read(file);
+      document = file == null ? options.toJson() : read(file);
       Definitions.file(document, false);
     } catch (InvalidDefinitionException invalid) {
       String message = String.valueOf(invalid.getMessage());

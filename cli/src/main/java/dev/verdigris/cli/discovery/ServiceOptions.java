@@ -74,6 +74,14 @@ final class ServiceOptions {
       description = "Timeout of a probe (default: 10s).")
   private @Nullable String timeout;
 
+  boolean hasName() {
+    return name != null;
+  }
+
+  boolean isEmpty() {
+    return toJson().isEmpty();
+  }
+
   /// Returns the definition, which is empty if no option was given.
   Map<String, @Nullable Object> toJson() {
     return FieldWriter.object(this::writeService);

@@ -55,7 +55,7 @@ class DatabaseCommandsTest {
             "book: site " + ACTOR.replace("-", "") + ": the gap 5..3 is not a valid range",
             "1 finding: 0 rows");
     assertThat(cli.execute("db", "check", "--json", "--db-path", file("new.db"))).isEqualTo(3);
-    assertThat(cli.out()).contains("\"clean\": false", "\"part\": \"book\"");
+    assertThat(cli.out()).contains("\"clean\": false", "\"part\": \"book\"", "\"table\": null");
   }
 
   @Test

@@ -148,6 +148,37 @@ class ConsulApiTest {
   }
 
   @Test
+  void preparedQueryIsReturnedWithAllFieldsInAlphabeticalOrder() {
+    String id = "00000000-0000-4000-8000-000000000001";
+    String fields =
+        """
+        "Name":"geo-","Service":{"Connect":false,"Failover":{"Datacenters":["dc2"],"NearestN":2},\
+        "IgnoreCheckIDs":["c"],"Near":"_agent","NodeMeta":{"a":"1"},"OnlyPassing":true,"Service":"web",\
+        "ServiceMeta":{"b":"2"},"Tags":["t"]},"Session":"",\
+        "Template":{"Regexp":"^geo","RemoveEmptyTags":true,"Type":"name_prefix_match"},"Token":""}\
+        """;
+    String dns = "\"DNS\":{\"TTL\":\"5s\"},";
+    send(port, "POST", "/v1/query?id=" + id, "{" + dns + fields).join();
+    String stored =
+        "{\"CreateIndex\":1," + dns + "\"ID\":\"" + id + "\",\"ModifyIndex\":1," + fields;
+
+    assertThat(withIndexesOfOne("query/" + id)).isEqualTo("[" + stored + "]");
+    assertThat(withIndexesOfOne("query")).contains(stored);
+    assertThat(withIndexesOfOne("query/geo-a/explain"))
+        .contains(
+            "\"Query\":{\"CreateIndex\":1,",
+            "\"Index\":1",
+            "\"LastContact\":0",
+            "\"KnownLeader\":true",
+            "\"ConsistencyLevel\":\"\"");
+    send(port, "DELETE", "/v1/query/" + id, "").join();
+  }
+
+  private String withIndexesOfOne(String path) {
+    return get(path).body().strip().replaceAll("Index\":\\d+", "Index\":1");
+  }
+
+  @Test
   void preparedQueryDoesNotCountItsIgnoredChecks() {
     put("agent/service/register", "{\"Name\": \"noisy\", \"Check\": {\"TTL\": \"1h\"}}");
     String query =

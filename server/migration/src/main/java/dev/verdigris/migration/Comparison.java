@@ -7,7 +7,6 @@ import static dev.verdigris.admin.JsonFields.list;
 import dev.verdigris.consul.CatalogNode;
 import dev.verdigris.consul.ConsulClient;
 import dev.verdigris.discovery.definition.QueryDefinition;
-import dev.verdigris.json.JsonTrees;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -127,7 +126,7 @@ final class Comparison {
         .forEach(
             (id, reason) -> answers.put("query " + id, "one that is not supported: " + reason));
     for (Map.Entry<String, QueryDefinition> each : queries.definitions().entrySet()) {
-      answers.put("query " + each.getKey(), JsonTrees.toText(each.getValue().toJson()));
+      answers.put("query " + each.getKey(), each.getValue().toJson());
       if (each.getValue().template() == null) {
         Object result = api.get("query/" + ConsulClient.encode(each.getKey()) + "/execute");
         answers.put(

@@ -7,9 +7,9 @@ import dev.verdigris.consul.ConsulClient;
 import dev.verdigris.consul.ConsulException;
 import dev.verdigris.discovery.definition.InvalidDefinitionException;
 import dev.verdigris.discovery.definition.QueryDefinition;
-import dev.verdigris.json.JsonTrees;
 import java.io.IOException;
 import java.net.HttpURLConnection;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -56,7 +56,7 @@ record Queries(
   }
 
   private static String hash(QueryDefinition query) {
-    return Dataset.hash(JsonTrees.toText(query.toJson()));
+    return Dataset.hash(query.toJson());
   }
 
   @Override
@@ -80,7 +80,11 @@ record Queries(
     for (String id : plan.writes().keySet()) {
       QueryDefinition query = Objects.requireNonNull(definitions.get(id));
       try {
-        node.api().send("POST", "query?id=" + ConsulClient.encode(id), query.toJson());
+        node.api()
+            .send(
+                "POST",
+                "query?id=" + ConsulClient.encode(id),
+                query.toJson().getBytes(StandardCharsets.UTF_8));
         outcomes.copied(id, hash(query));
       } catch (ConsulException rejected) {
         if (rejected.status() != HttpURLConnection.HTTP_BAD_REQUEST) {

@@ -71,9 +71,7 @@ public record BridgeDescriptions(Map<String, BridgeDescription> byName) {
 
   private static void write(JsonGenerator json, BridgeDescription bridge) {
     json.writeStartObject().writeStringProperty("definition", bridge.definition());
-    json.writeArrayPropertyStart("reads");
-    bridge.reads().forEach(json::writeString);
-    json.writeEndArray();
+    Json.writeTexts(json, "reads", bridge.reads());
     json.writeStringProperty("reason", bridge.reason());
     json.writeStringProperty("status", bridge.state().toString());
     json.writeStringProperty("writes", bridge.writes()).writeEndObject();

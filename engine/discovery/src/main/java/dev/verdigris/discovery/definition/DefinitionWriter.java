@@ -28,12 +28,18 @@ public final class DefinitionWriter {
           pair("Passing", service.weights().passing(), "Warning", service.weights().warning())
               .fields);
     }
-    json.fields.putAll(extras(service.extras()));
+    putExtras(json, service.extras());
     return json.fields;
   }
 
-  public static Map<String, Object> extras(Service.Extras extras) {
+  /// Returns the JSON text of the column `extras`.
+  public static String extras(Service.Extras extras) {
     var json = new SparseObject();
+    putExtras(json, extras);
+    return Json.write(json.fields);
+  }
+
+  private static void putExtras(SparseObject json, Service.Extras extras) {
     var addresses = new TreeMap<String, Object>();
     extras
         .taggedAddresses()
@@ -55,7 +61,6 @@ public final class DefinitionWriter {
       json.putAlways("Locality", pair("Region", extras.region(), "Zone", extras.zone()).fields);
     }
     json.put("EnableTagOverride", extras.enableTagOverride());
-    return json.fields;
   }
 
   /// A maintenance check has no JSON form that [Definitions] accepts.

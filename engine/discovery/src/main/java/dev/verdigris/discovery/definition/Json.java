@@ -1,6 +1,8 @@
 package dev.verdigris.discovery.definition;
 
 import dev.verdigris.json.JsonTrees;
+import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
@@ -42,6 +44,20 @@ public final class Json {
   /// Returns the text that `content` writes, without whitespace.
   public static String generate(Consumer<JsonGenerator> content) {
     return JsonTrees.generate(ObjectWriteContext.empty(), content);
+  }
+
+  /// Writes a field whose value is an array of strings.
+  public static void writeTexts(JsonGenerator json, String name, List<String> texts) {
+    json.writeArrayPropertyStart(name);
+    texts.forEach(json::writeString);
+    json.writeEndArray();
+  }
+
+  /// Writes a field whose value is an object of strings, in the map's order.
+  public static void writeTextsByKey(JsonGenerator json, String name, Map<String, String> texts) {
+    json.writeObjectPropertyStart(name);
+    texts.forEach(json::writeStringProperty);
+    json.writeEndObject();
   }
 
   /// Serializes maps with string keys, lists and scalars.

@@ -12,6 +12,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
 
 /// A prepared query, as Consul's API defines it.
 ///
@@ -58,7 +59,7 @@ public record QueryDefinition(
     }
   }
 
-  /// Parses the body of a request, or the result of [#toJson].
+  /// Parses the body of a request, or the parsed result of [#toJson].
   public static QueryDefinition parse(@Nullable Object body) throws InvalidDefinitionException {
     var json = new Fields(body, "");
     json.rejectIfSet("sessions need consensus", "Session");
@@ -86,7 +87,7 @@ public record QueryDefinition(
                 : new Template(template.name("Regexp"), template.flag("RemoveEmptyTags")),
             selection(json.object("Service")),
             ttl);
-    if (Json.write(query.toJson()).length() > CHARS_MAX) {
+    if (query.toJson().length() > CHARS_MAX) {
       throw new InvalidDefinitionException("the query is longer than " + CHARS_MAX + " characters");
     }
     try {
@@ -209,42 +210,56 @@ public record QueryDefinition(
     };
   }
 
-  /// Returns the fields as Consul writes them.
-  public Map<String, Object> toJson() {
-    var selection = new TreeMap<String, Object>();
-    selection.put("Service", service.service);
-    selection.put(
-        "Failover",
-        sorted(Map.of("NearestN", service.nearest, "Datacenters", service.datacenters)));
-    selection.put("OnlyPassing", service.onlyPassing);
-    selection.put("IgnoreCheckIDs", service.ignoredChecks);
-    selection.put("Near", service.near);
-    selection.put("Tags", service.tags);
-    selection.put("NodeMeta", service.nodeMeta);
-    selection.put("ServiceMeta", service.serviceMeta);
-    selection.put("Connect", false);
-    Map<String, Object> ofTemplate =
-        Map.of(
-            "Type", template == null ? "" : PREFIX_MATCH,
-            "Regexp", template == null ? "" : template.regexp,
-            "RemoveEmptyTags", template != null && template.removesEmptyTags);
-    return sorted(
-        Map.of(
-            "Name",
-            name,
-            "Session",
-            "",
-            "Token",
-            "",
-            "Template",
-            sorted(ofTemplate),
-            "Service",
-            selection,
-            "DNS",
-            Map.of("TTL", ttl)));
+  /// Returns the JSON text with Consul's fields, in alphabetical order. The order must not change,
+  /// because an import from Consul stores a hash of this text.
+  public String toJson() {
+    return Json.generate(
+        json -> {
+          json.writeStartObject();
+          writeDns(json);
+          writeOtherFields(json);
+          json.writeEndObject();
+        });
   }
 
-  private static Map<String, Object> sorted(Map<String, Object> fields) {
-    return new TreeMap<>(fields);
+  /// Writes the same object with the fields that the API adds to a stored query.
+  public void writeStored(JsonGenerator json, String id, long index) {
+    json.writeStartObject().writeNumberProperty("CreateIndex", index);
+    writeDns(json);
+    json.writeStringProperty("ID", id).writeNumberProperty("ModifyIndex", index);
+    writeOtherFields(json);
+    json.writeEndObject();
+  }
+
+  private void writeDns(JsonGenerator json) {
+    json.writeObjectPropertyStart("DNS").writeStringProperty("TTL", ttl).writeEndObject();
+  }
+
+  private void writeOtherFields(JsonGenerator json) {
+    json.writeStringProperty("Name", name);
+    writeSelection(json.writeName("Service"));
+    json.writeStringProperty("Session", "");
+    json.writeObjectPropertyStart("Template");
+    json.writeStringProperty("Regexp", template == null ? "" : template.regexp);
+    json.writeBooleanProperty("RemoveEmptyTags", template != null && template.removesEmptyTags);
+    json.writeStringProperty("Type", template == null ? "" : PREFIX_MATCH);
+    json.writeEndObject();
+    json.writeStringProperty("Token", "");
+  }
+
+  private void writeSelection(JsonGenerator json) {
+    json.writeStartObject().writeBooleanProperty("Connect", false);
+    json.writeObjectPropertyStart("Failover");
+    Json.writeTexts(json, "Datacenters", service.datacenters);
+    json.writeNumberProperty("NearestN", service.nearest);
+    json.writeEndObject();
+    Json.writeTexts(json, "IgnoreCheckIDs", service.ignoredChecks);
+    json.writeStringProperty("Near", service.near);
+    Json.writeTextsByKey(json, "NodeMeta", service.nodeMeta);
+    json.writeBooleanProperty("OnlyPassing", service.onlyPassing);
+    json.writeStringProperty("Service", service.service);
+    Json.writeTextsByKey(json, "ServiceMeta", service.serviceMeta);
+    Json.writeTexts(json, "Tags", service.tags);
+    json.writeEndObject();
   }
 }

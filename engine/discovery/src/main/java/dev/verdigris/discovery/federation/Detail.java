@@ -10,11 +10,11 @@ import dev.verdigris.discovery.model.Node;
 import dev.verdigris.discovery.model.Service;
 import dev.verdigris.discovery.model.Status;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
 
 /// One row of a service's full export: an instance, a node, or the number of those rows.
 ///
@@ -38,26 +38,34 @@ public record Detail(String value, String health) {
   ///
   /// @return null if the row would be too long
   static @Nullable Detail of(Node node, Service service, List<Check> checks) {
-    var fields = new LinkedHashMap<String, Object>();
-    fields.put("node", List.of(node.name(), node.id(), node.address()));
-    fields.put("node_addresses", node.taggedAddresses());
-    fields.put("node_meta", node.meta());
-    fields.put(
-        "service", service.equals(NO_SERVICE) ? Map.of() : DefinitionWriter.service(service));
-    fields.put(
-        "checks",
-        checks.stream()
-            .map(
-                each ->
-                    List.of(each.id(), each.name(), each.serviceId(), each.type(), each.notes()))
-            .toList());
-    fields.values().removeAll(List.of(Map.of()));
     var health = new StringBuilder();
     checks.forEach(each -> health.append(each.status().label().charAt(0)));
-    String value = Json.write(fields);
+    String value = Json.generate(json -> write(json, node, service, checks));
     return value.length() + health.length() > CHARS_MAX
         ? null
         : new Detail(value, health.toString());
+  }
+
+  private static void write(JsonGenerator json, Node node, Service service, List<Check> checks) {
+    json.writeStartObject();
+    Json.writeTexts(json, "node", List.of(node.name(), node.id(), node.address()));
+    if (!node.taggedAddresses().isEmpty()) {
+      Json.writeTextsByKey(json, "node_addresses", node.taggedAddresses());
+    }
+    if (!node.meta().isEmpty()) {
+      Json.writeTextsByKey(json, "node_meta", node.meta());
+    }
+    if (!service.equals(NO_SERVICE)) {
+      json.writeName("service").writeRawValue(Json.write(DefinitionWriter.service(service)));
+    }
+    json.writeArrayPropertyStart("checks");
+    for (Check each : checks) {
+      json.writeStartArray();
+      List.of(each.id(), each.name(), each.serviceId(), each.type(), each.notes())
+          .forEach(json::writeString);
+      json.writeEndArray();
+    }
+    json.writeEndArray().writeEndObject();
   }
 
   /// Returns null if the row is malformed. Unknown fields are ignored.

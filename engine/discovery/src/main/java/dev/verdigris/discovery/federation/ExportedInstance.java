@@ -10,11 +10,11 @@ import dev.verdigris.discovery.model.Node;
 import dev.verdigris.discovery.model.Service;
 import dev.verdigris.discovery.model.Status;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
 
 /// What other regions learn about an instance. In a summary it is one JSON object in the column
 /// `instances`. Defaults are omitted and unknown fields are ignored, so a later release may add fields.
@@ -55,33 +55,48 @@ record ExportedInstance(Node node, Service service, List<Check> checks) {
 
   private static @Nullable String encode(
       Instance instance, List<String> tags, Map<String, String> meta) {
-    Service service = instance.service();
-    var fields = new LinkedHashMap<String, Object>();
-    fields.put("node", instance.node().name());
-    fields.put("node_address", instance.node().address());
-    fields.put("id", service.id());
-    fields.put("address", service.address());
-    fields.put("port", service.port());
-    fields.put("tags", tags);
-    fields.put("meta", meta);
-    String nodeWan = instance.node().taggedAddresses().getOrDefault(WAN, "");
-    fields.put("node_wan", nodeWan.equals(instance.node().address()) ? "" : nodeWan);
-    Service.TaggedAddress wan = service.extras().taggedAddresses().get(WAN);
-    if (wan != null) {
-      fields.put("wan", wan.address());
-      fields.put("wan_port", wan.port());
-    }
-    fields.values().removeAll(List.of("", List.of(), Map.of()));
-    if (instance.weight() != 1) {
-      fields.put("weight", instance.weight());
-    }
-    if (instance.status() == Status.WARNING) {
-      fields.put("warning", true);
-    }
-    String text = Json.write(fields);
-    return text.length() < CHARS_MAX - 1 && decode(service.name(), "[" + text + "]") != null
+    String text = Json.generate(json -> write(json, instance, tags, meta));
+    return text.length() < CHARS_MAX - 1
+            && decode(instance.service().name(), "[" + text + "]") != null
         ? text
         : null;
+  }
+
+  private static void write(
+      JsonGenerator json, Instance instance, List<String> tags, Map<String, String> meta) {
+    Service service = instance.service();
+    json.writeStartObject();
+    writeUnlessEmpty(json, "node", instance.node().name());
+    writeUnlessEmpty(json, "node_address", instance.node().address());
+    writeUnlessEmpty(json, "id", service.id());
+    writeUnlessEmpty(json, "address", service.address());
+    json.writeNumberProperty("port", service.port());
+    if (!tags.isEmpty()) {
+      Json.writeTexts(json, "tags", tags);
+    }
+    if (!meta.isEmpty()) {
+      Json.writeTextsByKey(json, "meta", meta);
+    }
+    String nodeWan = instance.node().taggedAddresses().getOrDefault(WAN, "");
+    writeUnlessEmpty(json, "node_wan", nodeWan.equals(instance.node().address()) ? "" : nodeWan);
+    Service.TaggedAddress wan = service.extras().taggedAddresses().get(WAN);
+    if (wan != null) {
+      writeUnlessEmpty(json, "wan", wan.address());
+      json.writeNumberProperty("wan_port", wan.port());
+    }
+    if (instance.weight() != 1) {
+      json.writeNumberProperty("weight", instance.weight());
+    }
+    if (instance.status() == Status.WARNING) {
+      json.writeBooleanProperty("warning", true);
+    }
+    json.writeEndObject();
+  }
+
+  private static void writeUnlessEmpty(JsonGenerator json, String name, String text) {
+    if (!text.isEmpty()) {
+      json.writeStringProperty(name, text);
+    }
   }
 
   /// Returns the instances in a row, or null if any is malformed or exceeds a limit.

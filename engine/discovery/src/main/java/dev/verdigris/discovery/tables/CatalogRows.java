@@ -274,7 +274,7 @@ public final class CatalogRows {
         Json.write(service.meta()),
         service.weights().passing(),
         service.weights().warning(),
-        Json.write(DefinitionWriter.extras(service.extras())),
+        DefinitionWriter.extras(service.extras()),
         row.origin().label());
   }
 

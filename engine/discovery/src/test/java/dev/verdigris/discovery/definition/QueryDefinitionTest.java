@@ -26,7 +26,7 @@ class QueryDefinitionTest {
     assertThat(rendered.service()).isEqualTo("$1${name.full}");
     assertThat(rendered.tags()).containsExactly("v2");
     assertThat(rendered.nodeMeta()).containsEntry("a", "geo-");
-    assertThat(parse(Json.write(query.toJson()))).isEqualTo(query);
+    assertThat(parse(query.toJson())).isEqualTo(query);
   }
 
   @ParameterizedTest
@@ -56,7 +56,7 @@ class QueryDefinitionTest {
 
     assertThat(query.service().datacenters()).containsExactly("us", "eu");
     assertThat(query.service().ignoredChecks()).containsExactly("c");
-    assertThat(Json.write(query.toJson())).doesNotContain("secret");
-    assertThat(parse(Json.write(query.toJson()))).isEqualTo(query);
+    assertThat(query.toJson()).doesNotContain("secret");
+    assertThat(parse(query.toJson())).isEqualTo(query);
   }
 }

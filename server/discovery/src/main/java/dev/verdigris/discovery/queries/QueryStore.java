@@ -99,7 +99,7 @@ public final class QueryStore implements AutoCloseable {
             "there are " + QUERIES_MAX + " queries already; delete some, or use a template");
       }
     }
-    String json = definition == null ? "" : Json.write(definition.toJson());
+    String json = definition == null ? "" : definition.toJson();
     long now = System.currentTimeMillis() * 1000;
     node.store()
         .transact(

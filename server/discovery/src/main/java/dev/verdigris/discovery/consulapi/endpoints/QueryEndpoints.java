@@ -28,10 +28,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
 
 /// `/v1/query`. A query without a name needs the permissions for the empty name.
 record QueryEndpoints(Catalog catalog, CatalogReader reader, QueryStore store) {
@@ -94,7 +94,7 @@ record QueryEndpoints(Catalog catalog, CatalogReader reader, QueryStore store) {
             request.caller().require(Access.WRITE, Resource.QUERY, old.definition().name());
           }
           write(request, id, definition);
-          return json(Map.of("ID", id));
+          return json(Json.write(Map.of("ID", id)));
         });
   }
 
@@ -128,10 +128,11 @@ record QueryEndpoints(Catalog catalog, CatalogReader reader, QueryStore store) {
     return definitions(
         request,
         all ->
-            all.all().stream()
-                .filter(each -> request.caller().mayRead(Resource.QUERY, each.definition().name()))
-                .map(QueryEndpoints::describe)
-                .toList());
+            describe(
+                all.all().stream()
+                    .filter(
+                        each -> request.caller().mayRead(Resource.QUERY, each.definition().name()))
+                    .toList()));
   }
 
   private Reply read(Request request) {
@@ -143,36 +144,24 @@ record QueryEndpoints(Catalog catalog, CatalogReader reader, QueryStore store) {
       return execute(request, name);
     } else if (path.endsWith("/explain")) {
       return definitions(
-          request,
-          all ->
-              Map.of(
-                  "Query",
-                  readable(request, all.resolve(name)),
-                  "Index",
-                  all.index(),
-                  "LastContact",
-                  0,
-                  "KnownLeader",
-                  true,
-                  "ConsistencyLevel",
-                  ""));
+          request, all -> explain(readable(request, all.resolve(name)), all.index()));
     }
-    return definitions(request, all -> List.of(readable(request, all.withId(path))));
+    return definitions(request, all -> describe(List.of(readable(request, all.withId(path)))));
   }
 
-  private Reply definitions(Request request, Function<QueryIndex, Object> select) {
+  private Reply definitions(Request request, Function<QueryIndex, String> render) {
     requireLocal(request);
     return reader.read(
         request,
         () -> store.current().index(),
         store::watch,
         false,
-        () -> json(select.apply(store.current())));
+        () -> json(render.apply(store.current())));
   }
 
-  private static Map<String, Object> readable(Request request, @Nullable PreparedQuery query) {
+  private static PreparedQuery readable(Request request, @Nullable PreparedQuery query) {
     request.caller().require(Access.READ, Resource.QUERY, found(query).definition().name());
-    return describe(found(query));
+    return found(query);
   }
 
   private Reply execute(Request request, String name) {
@@ -228,15 +217,32 @@ record QueryEndpoints(Catalog catalog, CatalogReader reader, QueryStore store) {
     return query;
   }
 
-  private static Map<String, Object> describe(PreparedQuery query) {
-    var fields = new TreeMap<>(query.definition().toJson());
-    fields.put("ID", query.id());
-    fields.put("CreateIndex", query.writtenMicros());
-    fields.put("ModifyIndex", query.writtenMicros());
-    return fields;
+  private static String describe(List<PreparedQuery> queries) {
+    return Json.generate(
+        json -> {
+          json.writeStartArray();
+          queries.forEach(each -> write(json, each));
+          json.writeEndArray();
+        });
   }
 
-  private static Response json(Object value) {
-    return Response.json(JsonType.VERBATIM, Json.write(value));
+  private static String explain(PreparedQuery query, long index) {
+    return Json.generate(
+        json -> {
+          write(json.writeStartObject().writeName("Query"), query);
+          json.writeNumberProperty("Index", index);
+          json.writeNumberProperty("LastContact", 0);
+          json.writeBooleanProperty("KnownLeader", true);
+          json.writeStringProperty("ConsistencyLevel", "");
+          json.writeEndObject();
+        });
+  }
+
+  private static void write(JsonGenerator json, PreparedQuery query) {
+    query.definition().writeStored(json, query.id(), query.writtenMicros());
+  }
+
+  private static Response json(String text) {
+    return Response.json(JsonType.VERBATIM, text);
   }
 }
