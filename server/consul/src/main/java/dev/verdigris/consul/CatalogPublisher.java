@@ -2,20 +2,16 @@ package dev.verdigris.consul;
 
 import static dev.verdigris.admin.JsonFields.at;
 import static dev.verdigris.admin.JsonFields.elements;
-import static dev.verdigris.admin.JsonFields.entries;
 
 import dev.verdigris.client.Statement;
-import dev.verdigris.json.JsonTrees;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps the instances that are registered with nodes in Consul's catalog, for the hosts that still ask
@@ -65,9 +61,9 @@ public final class CatalogPublisher {
   /// Writes what differs. A write that Consul rejects does not stop the others, but is thrown last.
   public void publish() throws IOException {
     rejection = null;
-    var hosts = new TreeMap<String, Map<String, @Nullable Object>>();
+    var hosts = new TreeMap<String, PublishedHost>();
     for (List<@Nullable Object> row : rows.query(Statement.of(HOSTS, self))) {
-      hosts.put(String.valueOf(row.getFirst()), nodeOf(row));
+      hosts.put(String.valueOf(row.getFirst()), hostOf(row));
     }
     if (hosts.isEmpty()) {
       return; // This node has not written its own row yet.
@@ -98,23 +94,18 @@ public final class CatalogPublisher {
     }
   }
 
-  private static Map<String, @Nullable Object> nodeOf(List<@Nullable Object> row)
-      throws IOException {
-    Map<String, @Nullable Object> meta = entries(parse(row.get(3)));
-    meta.put(PublishedNodes.META_KEY, row.get(0));
-    var node = new LinkedHashMap<String, @Nullable Object>();
-    node.put("Node", row.get(0));
-    node.put("Address", row.get(1));
-    node.put("TaggedAddresses", parse(row.get(2)));
-    node.put("NodeMeta", meta);
-    return node;
+  private static PublishedHost hostOf(List<@Nullable Object> row) throws IOException {
+    return new PublishedHost(
+        String.valueOf(row.get(0)),
+        String.valueOf(row.get(1)),
+        parse(row.get(2)),
+        parse(row.get(3)));
   }
 
   /// Each instance has one check with its effective status, whose notes are a hash of the request.
   ///
   /// @return the names of the nodes in Consul that now have instances
-  private Set<String> publishInstances(Map<String, Map<String, @Nullable Object>> hosts)
-      throws IOException {
+  private Set<String> publishInstances(Map<String, PublishedHost> hosts) throws IOException {
     var published = new HashMap<Key, String>();
     String filter = ConsulClient.encode("Name == \"" + PublishedNodes.CHECK_NAME + "\"");
     for (CatalogCheck check :
@@ -126,34 +117,18 @@ public final class CatalogPublisher {
     }
     var names = new HashSet<String>();
     for (List<@Nullable Object> row : rows.query(Statement.of(INSTANCES))) {
-      Map<String, @Nullable Object> host = hosts.get(String.valueOf(row.get(0)));
+      PublishedHost host = hosts.get(String.valueOf(row.get(0)));
       if (host == null) {
         continue;
       }
-      var key = new Key(row.get(0) + PublishedNodes.SUFFIX, String.valueOf(row.get(1)));
+      var key = new Key(host.instanceNode(), String.valueOf(row.get(1)));
       names.add(key.node);
-      String hash =
-          UUID.nameUUIDFromBytes(
-                  JsonTrees.toText(List.of(host, row)).getBytes(StandardCharsets.UTF_8))
-              .toString();
+      String hash = host.hashWith(row);
       if (!hash.equals(published.remove(key))) {
-        Map<String, @Nullable Object> request = entries(host);
-        request.put("Node", key.node);
-        request.put("Service", parse(row.get(3)));
-        request.put(
-            "Check",
-            Map.of(
-                "CheckID",
-                "verdigris:" + key.id,
-                "Name",
-                PublishedNodes.CHECK_NAME,
-                "ServiceID",
-                key.id,
-                "Status",
-                String.valueOf(row.get(2)),
-                "Notes",
-                hash));
-        register(request);
+        register(
+            host,
+            parse(row.get(3)),
+            new PublishedHost.StatusCheck(key.id, String.valueOf(row.get(2)), hash));
       }
     }
     for (Key each : published.keySet()) {
@@ -163,12 +138,14 @@ public final class CatalogPublisher {
   }
 
   /// Consul before 1.22 ignores `Ports` and needs `Port`. Later releases reject the two together.
-  private void register(Map<String, @Nullable Object> request) throws IOException {
+  private void register(
+      PublishedHost host, @Nullable Object service, PublishedHost.StatusCheck check)
+      throws IOException {
     ConsulException earlier = rejection;
-    if (!write("catalog/register", request) && at(request, "Service", "Ports") != null) {
+    if (!write("catalog/register", host.instanceRequest(service, check))
+        && at(service, "Ports") != null) {
       rejection = earlier;
-      request.put("Service", ServicePorts.withOneField(request.get("Service")));
-      write("catalog/register", request);
+      write("catalog/register", host.instanceRequest(ServicePorts.withOneField(service), check));
     }
   }
 
@@ -176,15 +153,11 @@ public final class CatalogPublisher {
   ///
   /// @param nodes whether each node in Consul is a published one, by name
   private void publishNodes(
-      Map<String, Map<String, @Nullable Object>> hosts,
-      Map<String, Boolean> nodes,
-      Set<String> withInstances)
+      Map<String, PublishedHost> hosts, Map<String, Boolean> nodes, Set<String> withInstances)
       throws IOException {
-    for (Map.Entry<String, Map<String, @Nullable Object>> host : hosts.entrySet()) {
-      if (!nodes.containsKey(host.getKey())) {
-        Map<String, @Nullable Object> request = entries(host.getValue());
-        request.put("SkipNodeUpdate", true); // An agent may just have returned.
-        write("catalog/register", request);
+    for (PublishedHost host : hosts.values()) {
+      if (!nodes.containsKey(host.name())) {
+        write("catalog/register", host.nodeRequest());
       }
     }
     for (Map.Entry<String, Boolean> node : nodes.entrySet()) {

@@ -3,6 +3,7 @@ package dev.verdigris.consul;
 import static dev.verdigris.admin.JsonFields.at;
 import static dev.verdigris.admin.JsonFields.list;
 
+import dev.verdigris.admin.FieldWriter;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -67,11 +68,16 @@ final class PublisherLease {
     return nanoClock.getAsLong() - changedNanos >= age.toNanos();
   }
 
-  private void write() throws IOException {
+  private void writeNode(FieldWriter json) {
+    json.put("Node", NODE);
+    json.put("Address", "127.0.0.1");
     // Consul keeps the index of a node that is written unchanged.
-    var meta = Map.of(PublishedNodes.META_KEY, self, "verdigris-renewal", Long.toString(index));
-    Map<String, Object> node =
-        Map.of("Node", NODE, "Address", "127.0.0.1", "Meta", meta, "ModifyIndex", index);
+    json.put(
+        "Meta", Map.of(PublishedNodes.META_KEY, self, "verdigris-renewal", Long.toString(index)));
+    json.put("ModifyIndex", index);
+  }
+
+  private void write() throws IOException {
     long sentNanos = nanoClock.getAsLong();
     isHeld = false;
     try {
@@ -79,7 +85,9 @@ final class PublisherLease {
           consul.send(
               "PUT",
               "txn?" + CatalogPublisher.ONLY_CONSUL,
-              List.of(Map.of("Node", Map.of("Verb", "cas", "Node", node))));
+              List.of(
+                  Map.of(
+                      "Node", Map.of("Verb", "cas", "Node", FieldWriter.object(this::writeNode)))));
       for (CatalogNode written :
           list(response, "Results", each -> CatalogNode.fromJson(at(each, "Node")))) {
         index = written.modifyIndex();

@@ -44,7 +44,7 @@ record CarriedSettings(
         agent.address(),
         text(agent.settings(), "AdvertiseAddrWAN"),
         flag(agent.settings(), "TranslateWANAddrs"),
-        ApiEntries.ownMeta(ApiEntries.strings(agent.self().get("Meta"))),
+        ApiEntries.ownMeta(agent.meta()),
         dns.domain(),
         dns.onlyPassing(),
         dns.ttlSeconds(),

@@ -1,8 +1,5 @@
 package dev.verdigris.migration;
 
-import static dev.verdigris.admin.JsonFields.entries;
-import static dev.verdigris.admin.JsonFields.text;
-import static dev.verdigris.admin.JsonFields.texts;
 
 import dev.verdigris.access.Access;
 import dev.verdigris.access.Identity;
@@ -35,8 +32,8 @@ final class ConsulAcls {
   private final String datacenter;
   private final boolean allowsByDefault;
 
-  /// The policies and roles that have been read, by path.
-  private final Map<String, Map<String, @Nullable Object>> linked = new HashMap<>();
+  private final Map<String, AclPolicy> policiesById = new HashMap<>();
+  private final Map<String, AclGrants> rolesById = new HashMap<>();
 
   ConsulAcls(ConsulClient api, String datacenter, boolean allowsByDefault) {
     this.api = api;
@@ -125,8 +122,8 @@ final class ConsulAcls {
       throw new InvalidDefinitionException("it is a legacy token; give it policies");
     }
     AclGrants grants = token.grants();
-    for (String role : token.roles()) {
-      grants = grants.and(AclGrants.fromJson(read("acl/role/", role)));
+    for (String id : token.roles()) {
+      grants = grants.and(role(id));
     }
     var rules = new ArrayList<Policy.Rule>();
     addPolicies(grants.policies(), rules);
@@ -151,8 +148,8 @@ final class ConsulAcls {
     for (String id : ids) {
       if (id.equals(MANAGEMENT_POLICY)) {
         Stream.of(Resource.values()).forEach(each -> rules.add(all(each, Access.WRITE)));
-      } else if (appliesHere(texts(read("acl/policy/", id), "Datacenters"))) {
-        rules.addAll(parse(read("acl/policy/", id)));
+      } else if (appliesHere(policy(id).datacenters())) {
+        rules.addAll(parse(policy(id)));
       }
     }
   }
@@ -195,7 +192,7 @@ final class ConsulAcls {
       if (seen.add(List.of(name, template.variables())) && appliesHere(template.datacenters())) {
         String path =
             "acl/templated-policy/preview/" + ConsulClient.encode(name).replace("%2F", "/");
-        rules.addAll(parse(api.send("POST", path, template.variables())));
+        rules.addAll(parse(AclPolicy.fromJson(api.send("POST", path, template.variables()))));
       }
     }
   }
@@ -208,23 +205,30 @@ final class ConsulAcls {
     return new Policy.Rule(resource, true, "", access);
   }
 
-  private static List<Policy.Rule> parse(@Nullable Object policy)
-      throws InvalidDefinitionException {
+  private static List<Policy.Rule> parse(AclPolicy policy) throws InvalidDefinitionException {
     try {
-      return PolicyParser.parse("rules", text(policy, "Rules")).rules();
+      return PolicyParser.parse("rules", policy.rules()).rules();
     } catch (InvalidDefinitionException invalid) {
       throw new InvalidDefinitionException(
-          "its policy " + text(policy, "Name") + " is not supported: " + invalid.getMessage());
+          "its policy " + policy.name() + " is not supported: " + invalid.getMessage());
     }
   }
 
-  private Map<String, @Nullable Object> read(String prefix, String id) throws IOException {
-    String path = prefix + ConsulClient.encode(id);
-    Map<String, @Nullable Object> found = linked.get(path);
-    if (found == null) {
-      found = entries(api.get(path));
-      linked.put(path, found);
+  private AclPolicy policy(String id) throws IOException {
+    AclPolicy policy = policiesById.get(id);
+    if (policy == null) {
+      policy = AclPolicy.fromJson(api.get("acl/policy/" + ConsulClient.encode(id)));
+      policiesById.put(id, policy);
     }
-    return found;
+    return policy;
+  }
+
+  private AclGrants role(String id) throws IOException {
+    AclGrants role = rolesById.get(id);
+    if (role == null) {
+      role = AclGrants.fromJson(api.get("acl/role/" + ConsulClient.encode(id)));
+      rolesById.put(id, role);
+    }
+    return role;
   }
 }

@@ -4,6 +4,7 @@ import static dev.verdigris.admin.JsonFields.at;
 import static dev.verdigris.admin.JsonFields.elements;
 import static dev.verdigris.admin.JsonFields.entries;
 import static dev.verdigris.admin.JsonFields.flag;
+import static dev.verdigris.admin.JsonFields.number;
 import static dev.verdigris.admin.JsonFields.text;
 import static dev.verdigris.admin.JsonFields.texts;
 
@@ -20,24 +21,41 @@ import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A running Consul agent, and what its `agent/self` says.
 ///
-/// @param self the response. Consul does not promise a stable `DebugConfig`, so each of its fields has
-///     a default
+/// @param meta the metadata of its node
+/// @param settings its effective configuration. Consul does not promise a stable `DebugConfig`, so each
+///     of its fields has a default
 /// @param members the agent's view of its datacenter
 record ConsulAgent(
-    ConsulClient api, Map<String, @Nullable Object> self, List<AgentMember> members) {
+    ConsulClient api,
+    String name,
+    String datacenter,
+    String address,
+    boolean isServer,
+    Map<String, String> meta,
+    Map<String, @Nullable Object> settings,
+    List<AgentMember> members) {
   static ConsulAgent read(ConsulClient api) throws IOException {
-    Map<String, @Nullable Object> self = entries(api.get("agent/self"));
+    Object self = api.get("agent/self");
     if (isVerdigris(self)) {
       throw new MigrationException(
           api + " is a Verdigris node; run this command on a host that has not moved");
     }
+    Object config = at(self, "Config");
     var agent =
         new ConsulAgent(
-            api, self, elements(api.get("agent/members?segment=_all"), AgentMember::fromJson));
+            api,
+            text(config, "NodeName"),
+            text(config, "Datacenter"),
+            text(at(self, "Member"), "Addr"),
+            flag(config, "Server"),
+            ApiEntries.strings(at(self, "Meta")),
+            entries(at(self, "DebugConfig")),
+            elements(api.get("agent/members?segment=_all"), AgentMember::fromJson));
     if (!agent.hasAcls()
         && agent.members.stream().anyMatch(each -> each.isServer() && each.hasAcls())) {
       throw new MigrationException(
@@ -51,22 +69,6 @@ record ConsulAgent(
     return at(self, "Config", "VerdigrisVersion") != null;
   }
 
-  String name() {
-    return text(self.get("Config"), "NodeName");
-  }
-
-  String datacenter() {
-    return text(self.get("Config"), "Datacenter");
-  }
-
-  String address() {
-    return text(self.get("Member"), "Addr");
-  }
-
-  boolean isServer() {
-    return flag(self.get("Config"), "Server");
-  }
-
   /// Returns the names of the running agents that are not servers.
   List<String> liveClients() {
     return members.stream()
@@ -77,22 +79,17 @@ record ConsulAgent(
   }
 
   boolean hasOtherLiveMembers() {
-    return members.stream().anyMatch(each -> each.isAlive() && !each.name().equals(name()));
-  }
-
-  /// Returns the agent's effective configuration.
-  Map<String, @Nullable Object> settings() {
-    return entries(self.get("DebugConfig"));
+    return members.stream().anyMatch(each -> each.isAlive() && !each.name().equals(name));
   }
 
   boolean hasAcls() {
-    return flag(settings(), "ACLsEnabled");
+    return flag(settings, "ACLsEnabled");
   }
 
   /// Returns whether this agent's `default_policy` is `allow`. Newer releases nest the field.
   boolean allowsByDefault() {
-    return text(settings(), "ACLDefaultPolicy").equals("allow")
-        || text(settings().get("ACLResolverSettings"), "ACLDefaultPolicy").equals("allow");
+    return text(settings, "ACLDefaultPolicy").equals("allow")
+        || text(settings.get("ACLResolverSettings"), "ACLDefaultPolicy").equals("allow");
   }
 
   /// Returns the token that the agent uses for a request without one, or an empty string.
@@ -110,7 +107,7 @@ record ConsulAgent(
 
   /// Returns the `HOST:PORT` of each listener in `HTTPAddrs`, `HTTPSAddrs` or `DNSAddrs`.
   List<String> listeners(String field) {
-    return texts(settings(), field).stream()
+    return texts(settings, field).stream()
         .filter(each -> each.startsWith("tcp://"))
         .map(each -> each.substring("tcp://".length()))
         .toList();
@@ -132,17 +129,31 @@ record ConsulAgent(
     return List.copyOf(all);
   }
 
+  boolean listensOnUnixSocket() {
+    return Stream.concat(
+            texts(settings, "HTTPAddrs").stream(), texts(settings, "HTTPSAddrs").stream())
+        .anyMatch(each -> each.startsWith("unix:"));
+  }
+
+  /// Returns the ports of DNS, HTTP and HTTPS that are enabled.
+  List<Long> clientPorts() {
+    return Stream.of("DNSPort", "HTTPPort", "HTTPSPort")
+        .map(each -> number(settings, each))
+        .filter(port -> port > 0)
+        .toList();
+  }
+
   /// Returns whether more than a token decides who may use the API: a certificate, the permissions of a
   /// socket, or `http_config`. A further port with plain HTTP would bypass that.
   boolean guardsApi() {
     return listeners("HTTPAddrs").isEmpty()
-        || !texts(settings(), "AllowWriteHTTPFrom").isEmpty()
-        || !texts(settings(), "HTTPBlockEndpoints").isEmpty();
+        || !texts(settings, "AllowWriteHTTPFrom").isEmpty()
+        || !texts(settings, "HTTPBlockEndpoints").isEmpty();
   }
 
   /// Returns null if the agent stores nothing, as with `-dev`.
   @Nullable Path dataDirectory() {
-    String path = text(settings(), "DataDir");
+    String path = text(settings, "DataDir");
     return path.isEmpty() ? null : Path.of(path);
   }
 }

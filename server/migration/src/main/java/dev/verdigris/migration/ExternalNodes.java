@@ -3,14 +3,12 @@ package dev.verdigris.migration;
 import static dev.verdigris.admin.JsonFields.at;
 import static dev.verdigris.admin.JsonFields.elements;
 import static dev.verdigris.admin.JsonFields.entries;
-import static dev.verdigris.admin.JsonFields.text;
 
 import dev.verdigris.consul.AgentMember;
 import dev.verdigris.consul.CatalogCheck;
 import dev.verdigris.consul.CatalogNode;
 import dev.verdigris.consul.ConsulClient;
 import dev.verdigris.consul.ConsulException;
-import dev.verdigris.discovery.definition.DefinitionWriter;
 import dev.verdigris.discovery.definition.ExternalDefinition;
 import dev.verdigris.discovery.definition.InvalidDefinitionException;
 import dev.verdigris.discovery.definition.Json;
@@ -27,24 +25,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The nodes of the catalog that have no agent, each with its services and checks.
-record ExternalNodes(Map<String, Entry> nodes, Map<String, String> unsupported) implements Dataset {
+record ExternalNodes(Map<String, ExternalNode> nodes, Map<String, String> unsupported)
+    implements Dataset {
   static final String KIND = "external node";
-
-  /// The parts of `catalog/register` requests, with services and checks by ID.
-  record Entry(
-      Map<String, Object> node,
-      SortedMap<String, Object> services,
-      SortedMap<String, Object> checks) {
-    String hash() {
-      return Dataset.hash(JsonTrees.toText(List.of(node, services, checks)));
-    }
-  }
 
   static ExternalNodes read(ConsulClient api) throws IOException {
     return read(api, Set.of());
@@ -78,18 +66,22 @@ record ExternalNodes(Map<String, Entry> nodes, Map<String, String> unsupported) 
     return external;
   }
 
-  private static Entry entry(CatalogNode node, @Nullable Object services, List<CatalogCheck> checks)
+  private static ExternalNode entry(
+      CatalogNode node, @Nullable Object services, List<CatalogCheck> checks)
       throws InvalidDefinitionException {
-    var entry = new Entry(new TreeMap<>(), new TreeMap<>(), new TreeMap<>());
     String name = node.name();
-    entry.node.put("Node", name);
-    entry.node.put("ID", node.id().isEmpty() ? Node.idOf(name) : node.id());
-    entry.node.put("Address", node.address());
-    entry.node.put("TaggedAddresses", node.taggedAddresses());
-    entry.node.put("NodeMeta", ApiEntries.ownMeta(node.meta()));
+    var entry =
+        new ExternalNode(
+            name,
+            node.id().isEmpty() ? Node.idOf(name) : node.id(),
+            node.address(),
+            node.taggedAddresses(),
+            ApiEntries.ownMeta(node.meta()),
+            new TreeMap<>(),
+            new TreeMap<>());
     for (Object json : entries(services).values()) {
       Service service = ApiEntries.service(json);
-      entry.services.put(service.id(), DefinitionWriter.service(service));
+      entry.services().put(service.id(), service);
     }
     for (CatalogCheck listed : checks) {
       if (listed.type().equals("session")) {
@@ -98,12 +90,6 @@ record ExternalNodes(Map<String, Entry> nodes, Map<String, String> unsupported) 
                 + listed.id()
                 + " follows a session, so nothing would update it; use an HTTP, TCP or gRPC check");
       }
-      var check = new TreeMap<String, @Nullable Object>();
-      check.put("CheckID", listed.id());
-      check.put("Name", listed.name().isEmpty() ? listed.id() : listed.name());
-      check.put("ServiceID", listed.serviceId());
-      check.put("Status", listed.status());
-      check.put("Notes", listed.notes());
       Map<String, @Nullable Object> definition = entries(listed.definition());
       definition
           .keySet()
@@ -117,8 +103,17 @@ record ExternalNodes(Map<String, Entry> nodes, Map<String, String> unsupported) 
                   "AliasNode",
                   "AliasService"));
       String normalized = ExternalDefinition.normalize(JsonTrees.toText(definition));
-      check.put("Definition", normalized.isEmpty() ? Map.of() : Json.parse(normalized));
-      entry.checks.put(listed.id(), check);
+      entry
+          .checks()
+          .put(
+              listed.id(),
+              new ExternalNode.Check(
+                  listed.id(),
+                  listed.name().isEmpty() ? listed.id() : listed.name(),
+                  listed.serviceId(),
+                  listed.status(),
+                  listed.notes(),
+                  normalized.isEmpty() ? Map.of() : Json.parse(normalized)));
     }
     return entry;
   }
@@ -146,9 +141,9 @@ record ExternalNodes(Map<String, Entry> nodes, Map<String, String> unsupported) 
       node.api().put("catalog/deregister", Map.of("Node", name));
       outcomes.copied(name, null);
     }
-    Map<String, Entry> present = plan.writes().isEmpty() ? Map.of() : read(node.api()).nodes;
+    Map<String, ExternalNode> present = plan.writes().isEmpty() ? Map.of() : read(node.api()).nodes;
     for (String name : plan.writes().keySet()) {
-      Entry entry = Objects.requireNonNull(nodes.get(name));
+      ExternalNode entry = Objects.requireNonNull(nodes.get(name));
       try {
         register(node.api(), entry);
         removeOthers(node.api(), name, present.getOrDefault(name, entry), entry);
@@ -163,28 +158,21 @@ record ExternalNodes(Map<String, Entry> nodes, Map<String, String> unsupported) 
   }
 
   /// A service is registered together with its checks, because it would be passing without them.
-  private static void register(ConsulClient api, Entry entry) throws IOException {
-    for (String id : Stream.concat(Stream.of(""), entry.services.keySet().stream()).toList()) {
-      Map<String, @Nullable Object> request = entries(entry.node);
-      request.put("Service", entry.services.get(id));
-      request.put(
-          "Checks",
-          entry.checks.values().stream()
-              .filter(each -> text(each, "ServiceID").equals(id))
-              .toList());
-      api.put("catalog/register", request);
+  private static void register(ConsulClient api, ExternalNode entry) throws IOException {
+    for (String id : Stream.concat(Stream.of(""), entry.services().keySet().stream()).toList()) {
+      api.put("catalog/register", entry.request(id));
     }
   }
 
-  private static void removeOthers(ConsulClient api, String name, Entry present, Entry wanted)
-      throws IOException {
-    for (String id : present.services.keySet()) {
-      if (!wanted.services.containsKey(id)) {
+  private static void removeOthers(
+      ConsulClient api, String name, ExternalNode present, ExternalNode wanted) throws IOException {
+    for (String id : present.services().keySet()) {
+      if (!wanted.services().containsKey(id)) {
         api.put("catalog/deregister", Map.of("Node", name, "ServiceID", id));
       }
     }
-    for (String id : present.checks.keySet()) {
-      if (!wanted.checks.containsKey(id)) {
+    for (String id : present.checks().keySet()) {
+      if (!wanted.checks().containsKey(id)) {
         api.put("catalog/deregister", Map.of("Node", name, "CheckID", id));
       }
     }

@@ -1,9 +1,7 @@
 package dev.verdigris.migration;
 
-import static dev.verdigris.admin.JsonFields.at;
 import static dev.verdigris.admin.JsonFields.entries;
 import static dev.verdigris.admin.JsonFields.flag;
-import static dev.verdigris.admin.JsonFields.number;
 import static dev.verdigris.admin.JsonFields.objects;
 import static dev.verdigris.admin.JsonFields.text;
 import static dev.verdigris.admin.JsonFields.texts;
@@ -16,7 +14,6 @@ import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -121,7 +118,7 @@ final class MoveCheck {
     count(external);
     if (external.nodes().values().stream()
         .flatMap(each -> each.checks().values().stream())
-        .anyMatch(each -> !entries(at(each, "Definition")).isEmpty())) {
+        .anyMatch(ExternalNode.Check::hasDefinition)) {
       found
           .decisions()
           .add(
@@ -292,15 +289,11 @@ final class MoveCheck {
   }
 
   private void checkListeners() {
-    Map<String, @Nullable Object> settings = consul.settings();
-    if (Stream.concat(texts(settings, "HTTPAddrs").stream(), texts(settings, "HTTPSAddrs").stream())
-        .anyMatch(each -> each.startsWith("unix:"))) {
+    if (consul.listensOnUnixSocket()) {
       addLoss(
           Loss.Kind.UNIX_SOCKET, "the Unix socket of the HTTP API; point its clients at a port");
     }
-    if (Stream.of("DNSPort", "HTTPPort", "HTTPSPort")
-        .mapToLong(each -> number(settings, each))
-        .anyMatch(port -> port > 0 && port < PRIVILEGED_PORTS)) {
+    if (consul.clientPorts().stream().anyMatch(port -> port < PRIVILEGED_PORTS)) {
       addLoss(
           Loss.Kind.PRIVILEGED_PORT, "a port below 1024; give the node CAP_NET_BIND_SERVICE first");
     }
