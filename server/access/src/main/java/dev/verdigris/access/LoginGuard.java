@@ -101,12 +101,17 @@ public final class LoginGuard {
     }
   }
 
+  /// Returns whether a token is so short that the limit on guesses applies to it.
+  public static boolean isGuessable(String token) {
+    return token.length() < UNGUESSABLE_TOKEN_CHARS;
+  }
+
   /// Authenticates a token. The caller reports a failure with [#rejectToken].
   ///
   /// @return null if the token is wrong, or if the address has guessed too often
   public @Nullable Login byToken(InetAddress address, String token) {
     Login login = identities.byToken(token);
-    if (login == null || token.length() >= UNGUESSABLE_TOKEN_CHARS) {
+    if (login == null || !isGuessable(token)) {
       return login;
     }
     Source client = Source.of(address, login.identity().name());

@@ -4,6 +4,7 @@ import dev.verdigris.access.Access;
 import dev.verdigris.access.Identities;
 import dev.verdigris.access.Identity;
 import dev.verdigris.access.Login;
+import dev.verdigris.access.LoginGuard;
 import dev.verdigris.access.LoginGuard.Protocol;
 import dev.verdigris.access.Policy;
 import dev.verdigris.access.Resource;
@@ -85,7 +86,7 @@ public final class AccessPolicy {
   /// @throws ApiException with status 403 if the client may not use the address that it has connected to
   void admit(Client client, InetSocketAddress local) {
     if (adminAddresses.contains(local)
-        && (client.token().isEmpty() || !logIn(client).hasRole(Role.ADMIN))) {
+        && (client.token().isEmpty() || !logIn(client, false).hasRole(Role.ADMIN))) {
       throw denied(
           "this address is in discovery.consul_api_admin_addr, and needs an admin's token");
     }
@@ -104,7 +105,9 @@ public final class AccessPolicy {
     // Like Consul without ACLs, a node without tokens accepts clients that still send one.
     boolean isAnonymous = client.token().isEmpty() || !identities.requiresToken();
     Caller caller =
-        callerOf(isAnonymous ? admitAnonymous(client, permission) : logIn(client), client);
+        callerOf(
+            isAnonymous ? admitAnonymous(client, permission) : logIn(client, isOpenToAll()),
+            client);
     if (permission == Permission.ADMIN && !caller.user().hasRole(Role.ADMIN)) {
       throw caller.refuse("the user " + caller.user().name() + " needs the role admin");
     }
@@ -129,14 +132,30 @@ public final class AccessPolicy {
         new Auditor(identities.audit(), user.name(), client.address()));
   }
 
-  private Identity logIn(Client client) {
-    Login login = identities.guard().byToken(client.address(), client.token());
-    if (login == null) {
-      throw identities.guard().rejectToken(Protocol.CONSUL, client.address(), client.token())
-          ? new ApiException(429, "too many failed logins from this address; retry later")
-          : new ApiException(403, "ACL not found: no user of this node has that token");
+  /// Returns whether a request without a token may do everything, as in Consul without ACLs.
+  private boolean isOpenToAll() {
+    Rules current = rules;
+    return current.anonymous() == AnonymousAccess.WRITE
+        && current.defaultToken() == null
+        && identities.anonymous() == null;
+  }
+
+  /// @param ignoresUnknown whether a token that no user has counts as none. A short one is still a
+  ///     guess, because the response can reveal whether a user has it
+  private Identity logIn(Client client, boolean ignoresUnknown) {
+    LoginGuard guard = identities.guard();
+    Login login = guard.byToken(client.address(), client.token());
+    if (login != null) {
+      return login.identity();
     }
-    return login.identity();
+    boolean isFailure = !ignoresUnknown || LoginGuard.isGuessable(client.token());
+    if (isFailure && guard.rejectToken(Protocol.CONSUL, client.address(), client.token())) {
+      throw new ApiException(429, "too many failed logins from this address; retry later");
+    }
+    if (!ignoresUnknown) {
+      throw new ApiException(403, "ACL not found: no user of this node has that token");
+    }
+    return ANONYMOUS_ADMIN;
   }
 
   private Identity admitAnonymous(Client client, Permission permission) {

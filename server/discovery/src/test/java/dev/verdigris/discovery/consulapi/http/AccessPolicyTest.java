@@ -6,15 +6,21 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.verdigris.access.Grants;
 import dev.verdigris.access.Identities;
+import dev.verdigris.access.Policy;
 import dev.verdigris.access.Role;
 import dev.verdigris.access.TokenHash;
 import dev.verdigris.access.User;
 import dev.verdigris.discovery.consulapi.http.Route.Permission;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class AccessPolicyTest {
+  private static final User READER =
+      new User("app", Role.READ, List.of(), List.of(TokenHash.of("known")), List.of());
+  private static final Route PUT = new Route("PUT", "kv/", Permission.WRITE, _ -> Response.OK);
+
   @Test
   void keyValueRoutesNeedTheMatchingGrantOnTheirTable() {
     var reader = new Grants(List.of("discovery_kv"), List.of());
@@ -68,6 +74,63 @@ class AccessPolicyTest {
 
     assertThatThrownBy(() -> access.authorize(client, Route.get("kv/", _ -> Response.OK)))
         .hasMessageContainingAll("send a user's token", "verdigris user add");
+  }
+
+  @Test
+  void unknownTokenIsAnonymousWhereAnonymousClientsMayDoEverything() {
+    var access = new AccessPolicy(new Identities(List.of(READER)), true, AnonymousAccess.WRITE);
+
+    assertThat(access.authorize(withToken("leftover"), PUT).user().name())
+        .isEqualTo(User.ANONYMOUS);
+    assertThatThrownBy(() -> access.authorize(withToken("known"), PUT))
+        .hasMessageContaining("Permission denied");
+  }
+
+  @Test
+  void unknownTokenIsRejectedWhereAnonymousClientsAreLimited() {
+    var identities = new Identities(List.of(READER));
+    var access = new AccessPolicy(identities, true, AnonymousAccess.WRITE);
+    AccessPolicy.Client client = withToken("leftover");
+    var reserved = new InetSocketAddress(InetAddress.getLoopbackAddress(), 18_500);
+
+    access.reserveForAdmins(List.of(reserved));
+    assertThatThrownBy(() -> access.admit(client, reserved)).hasMessageContaining("ACL not found");
+    access.reconfigure(true, AnonymousAccess.READ, null);
+    assertThatThrownBy(() -> access.authorize(client, PUT)).hasMessageContaining("ACL not found");
+    access.reconfigure(true, AnonymousAccess.WRITE, TokenHash.of("known"));
+    assertThatThrownBy(() -> access.authorize(client, PUT)).hasMessageContaining("ACL not found");
+    access.reconfigure(true, AnonymousAccess.WRITE, null);
+    var anonymous =
+        new User(
+            User.ANONYMOUS,
+            Role.READ,
+            List.of(),
+            List.of(),
+            List.of(),
+            false,
+            null,
+            new Policy(List.of()));
+    identities.replaceUsers(List.of(READER, anonymous));
+    assertThatThrownBy(() -> access.authorize(client, PUT)).hasMessageContaining("ACL not found");
+  }
+
+  @Test
+  void ignoredTokenCountsAsAGuessOnlyIfItIsShort() {
+    var access = new AccessPolicy(new Identities(List.of(READER)), true, AnonymousAccess.WRITE);
+
+    assertThatThrownBy(() -> sendDifferentTokens(access, "short"))
+        .hasMessageContaining("too many failed logins");
+    assertThatCode(() -> sendDifferentTokens(access, "x".repeat(32))).doesNotThrowAnyException();
+  }
+
+  private static void sendDifferentTokens(AccessPolicy access, String prefix) {
+    for (int i = 0; i < 1_000; i++) {
+      access.authorize(withToken(prefix + i), PUT);
+    }
+  }
+
+  private static AccessPolicy.Client withToken(String token) {
+    return new AccessPolicy.Client(InetAddress.getLoopbackAddress(), token, "localhost", false);
   }
 
   private static void authorize(Grants grants, String path, Permission permission) {
