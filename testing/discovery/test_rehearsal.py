@@ -73,7 +73,7 @@ def test_host_moves_once_the_node_behaves_like_the_agent(directory: Path) -> Non
         print(f"rehearsal of {checks} services: {millis} ms")
         assert int(checks) == SERVICES
         assert int(millis) < 60_000
-        assert f"Verified HTTP at {host.ip}:8500, DNS over UDP" in printed
+        assert f"Verified HTTP at {host.ip}:8500; DNS over UDP" in printed
         assert addresses_of(host, "slow") == [host.ip]
         assert host.call("catalog/node/a").json()["Node"]["Meta"]["rack"] == "new"
 

@@ -11,13 +11,11 @@ import dev.verdigris.consul.ConsulSync;
 import dev.verdigris.consul.component.ConsulSetup;
 import dev.verdigris.logs.Logging;
 import dev.verdigris.migration.ImportOptions;
-import dev.verdigris.migration.Loss;
 import dev.verdigris.migration.Migration;
 import dev.verdigris.net.tls.TlsException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -41,8 +39,7 @@ public final class ConsulCommand extends CommandGroup {
               + " with 1 if something in use is neither supported nor accepted.")
   int check(@Mixin ConsulConfigOption configuration, @Mixin AcceptOption accept)
       throws IOException, TlsException {
-    Predicate<Loss> accepted = accept.accepted();
-    return migration().check(configuration.paths()).stream().allMatch(accepted)
+    return migration().check(configuration.paths(), accept.accepted())
         ? ExitCode.OK
         : ExitCode.SOFTWARE;
   }

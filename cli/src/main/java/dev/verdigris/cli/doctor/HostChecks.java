@@ -125,7 +125,8 @@ public final class HostChecks {
                 findings.add(
                     Finding.notice(
                         warning,
-                        "change the configuration and verify it with `verdigris config check`")));
+                        "unless that is intended, change the setting, and verify it with"
+                            + " `verdigris config check`")));
   }
 
   private void checkGossipSecurity() {

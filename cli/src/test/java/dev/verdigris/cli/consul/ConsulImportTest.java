@@ -7,10 +7,13 @@ import static org.awaitility.Awaitility.await;
 import dev.verdigris.admin.JsonFields;
 import dev.verdigris.agent.Agent;
 import dev.verdigris.cli.Cli;
+import dev.verdigris.cli.support.CliEnvironment;
+import dev.verdigris.cli.support.Target;
 import dev.verdigris.config.Config;
 import dev.verdigris.config.ConfigSource;
 import dev.verdigris.consul.ConsulClient;
 import dev.verdigris.io.ReservedPort;
+import dev.verdigris.migration.Migration;
 import dev.verdigris.migration.testing.CurrentConsul;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -18,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.FutureTask;
@@ -248,6 +252,59 @@ class ConsulImportTest {
     assertThat(keys()).containsExactly("a=Mg==/0", "c=MQ==/0");
     assertThatThrownBy(() -> api.withToken(SECRET).get("catalog/nodes"))
         .hasMessageContaining("ACL not found");
+  }
+
+  @Test
+  void checkAndTakeOverNameTheDnsAddressesOutsideTheForwardNetworks(@TempDir Path definitions)
+      throws Exception {
+    consul.responses.put(
+        "agent/self",
+        "{'Config':{'Datacenter':'dc1','NodeName':'a'},'DebugConfig':{'DNSRecursors':['127.0.0.1:1'],"
+            + "'DNSAddrs':['tcp://192.0.2.2:8600','tcp://198.51.100.1:8600']}}");
+    String files = "--consul-config=" + definitions;
+    writeFragment("dns.toml", "discovery.dns_forward_networks = ['192.0.2.0/24']");
+
+    assertThat(run("take-over", "--dry-run", files)).isOne();
+    assertThat(cli.out()).contains("in 192.0.2.0/24 and on loopback", "DNS at 198.51.100.1, which");
+    assertThat(check(definitions, false))
+        .contains("DNS at 198.51.100.1, which")
+        .doesNotContain("accepted:")
+        .endsWith("false");
+    assertThat(check(definitions, true)).contains("- accepted: recursors for").endsWith("true");
+
+    writeFragment("dns.toml", "discovery.dns_forward_networks = ['192.0.0.0/4']");
+    assertThat(check(definitions, false)).endsWith("true");
+
+    writeFragment("dns.toml", "discovery.dns_forward_networks = ['invalid']");
+    assertThat(check(definitions, false))
+        .contains("Ignoring the node's configuration", "DNS at 192.0.2.2, 198.51.100.1, which");
+
+    Files.delete(config);
+    assertThat(check(definitions, false)).doesNotContain("Ignoring").endsWith("false");
+  }
+
+  /// Returns the output and then the result. The command would find the agent only through the
+  /// environment of this process.
+  private String check(Path definitions, boolean acceptsAll) throws Exception {
+    var lines = new ArrayList<String>();
+    var target =
+        new Target(new CliEnvironment(config, definitions, Map.of()), config, null, null, null);
+    boolean hasPassed =
+        new Migration(
+                new TargetLocator(target),
+                Map.of("CONSUL_HTTP_ADDR", consul.address()),
+                lines::add,
+                lines::add)
+            .check(List.of(definitions), _ -> acceptsAll);
+    return String.join("\n", lines) + "\n" + hasPassed;
+  }
+
+  @Test
+  void takeOverReportsTheExitStatusOfAFailedCommand(@TempDir Path definitions) {
+    String files = "--consul-config=" + definitions;
+
+    assertThat(run("take-over", "--force", files, "--exec", "exit 5")).isOne();
+    assertThat(cli.err()).contains("--exec has exited with status 5, and the Consul agent has not");
   }
 
   /// Returns once the command waits for the agent to stop.

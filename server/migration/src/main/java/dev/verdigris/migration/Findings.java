@@ -2,6 +2,7 @@ package dev.verdigris.migration;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /// What `consul check` has found.
 record Findings(List<String> carried, List<String> decisions, List<Loss> losses) {
@@ -9,9 +10,12 @@ record Findings(List<String> carried, List<String> decisions, List<Loss> losses)
     this(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
   }
 
-  void print(Report report) {
+  void print(Report report, Predicate<Loss> accepted) {
     printWithoutLosses(report);
-    print(report, "In use, but not supported:", losses.stream().map(Loss::toString).toList());
+    print(
+        report,
+        "In use, but not supported:",
+        losses.stream().map(each -> (accepted.test(each) ? "accepted: " : "") + each).toList());
   }
 
   void printWithoutLosses(Report report) {

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -51,14 +52,21 @@ record HostMove(
 
   /// Starts the command, or asks the operator.
   ///
-  /// @return tells whether the command has failed
-  BooleanSupplier request(String verb) throws IOException {
+  /// @return supplies the command's exit status, which is 0 until it has failed
+  IntSupplier request(String verb) throws IOException {
     if (command == null) {
       report.line(verb + " the Consul agent now.");
-      return () -> false;
+      return () -> 0;
     }
     Process process = new ProcessBuilder("sh", "-c", command).inheritIO().start();
-    return () -> !process.isAlive() && process.exitValue() != 0;
+    return () -> process.isAlive() ? 0 : process.exitValue();
+  }
+
+  /// Returns the start of an error message, which is empty unless the command has failed.
+  static String commandFailure(int exitStatus) {
+    return exitStatus == 0
+        ? ""
+        : "the command of --exec has exited with status " + exitStatus + ", and ";
   }
 
   ClusterImport.Result importData(ConsulAgent agent, boolean writesBack) throws IOException {

@@ -46,7 +46,8 @@ final class KnownSettings {
   }
 
   private static final String METRICS =
-      "Consul's metrics end; collect the node's with [telemetry], and adapt your alerts";
+      "Consul's metrics end; set telemetry.prometheus.bind_addr to collect the node's, and"
+          + " adapt your alerts";
   private static final String SOA = "a node's SOA record has Consul's default values";
   private static final String WAIT = "a blocking query waits 5 minutes by default, and at most 10";
   private static final String SIZE = "a request to a node may have 512 KiB";

@@ -1,10 +1,15 @@
 package dev.verdigris.migration;
 
+import dev.verdigris.config.ConfigException;
 import dev.verdigris.config.ConsulConfig;
 import dev.verdigris.consul.ConsulClient;
 import dev.verdigris.consul.component.ConsulSetup;
+import dev.verdigris.discovery.dns.DnsConfig;
+import dev.verdigris.discovery.dns.Network;
+import dev.verdigris.discovery.frontend.DiscoveryConfig;
 import dev.verdigris.net.tls.TlsException;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,13 +52,32 @@ public final class Migration {
     this.progressLines = progressLines;
   }
 
-  /// Reports what a move would carry over, and returns what it would lose. Needs no node.
-  public List<Loss> check(List<Path> agentFiles) throws IOException, TlsException {
+  /// Reports what a move would carry over and lose, and returns whether all losses are accepted. Needs
+  /// no node.
+  public boolean check(List<Path> agentFiles, Predicate<Loss> accepted)
+      throws IOException, TlsException {
     ConsulAgent consul =
         ConsulAgent.read(ConsulSetup.client(ConsulEnvironment.read(environment, null)));
-    Findings found = MoveCheck.run(consul, AgentFiles.read(agentFiles), Set.of(), progress());
-    found.print(report);
-    return found.losses();
+    Findings found =
+        MoveCheck.run(consul, AgentFiles.read(agentFiles), Set.of(), forwardNetworks(), progress());
+    found.print(report, accepted);
+    return found.losses().stream().allMatch(accepted);
+  }
+
+  private List<Network> forwardNetworks() throws IOException {
+    if (Files.notExists(locator.configFile())) {
+      return List.of();
+    }
+    try {
+      return locator
+          .readConfig()
+          .get(DiscoveryConfig.class)
+          .frontEnd(DnsConfig.class)
+          .forwardNetworks();
+    } catch (ConfigException unusable) {
+      progressLines.accept("Ignoring the node's configuration: " + unusable.getMessage());
+      return List.of();
+    }
   }
 
   /// Copies the data of the whole datacenter, and returns the number of conflicts.

@@ -10,8 +10,12 @@ import dev.verdigris.consul.ConsulClient;
 import dev.verdigris.consul.ConsulException;
 import dev.verdigris.discovery.consulapi.kv.KvStore;
 import dev.verdigris.discovery.definition.Probe;
+import dev.verdigris.discovery.dns.Network;
+import dev.verdigris.net.HostAddresses;
 import java.io.IOException;
 import java.net.HttpURLConnection;
+import java.net.InetAddress;
+import java.net.SocketException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -48,7 +52,13 @@ final class MoveCheck {
   }
 
   /// @param excluded the prefixes of the keys that do not move
-  static Findings run(ConsulAgent consul, AgentFiles files, Set<String> excluded, Progress progress)
+  /// @param forwardNetworks the node's `dns_forward_networks`
+  static Findings run(
+      ConsulAgent consul,
+      AgentFiles files,
+      Set<String> excluded,
+      List<Network> forwardNetworks,
+      Progress progress)
       throws IOException {
     var check = new MoveCheck(consul);
     ConsulAcls acls = ConsulAcls.requireFullView(consul);
@@ -57,6 +67,7 @@ final class MoveCheck {
     check.checkAccess(acls, files, progress);
     check.checkFeatures();
     check.checkHost(files);
+    check.checkRecursors(AgentDns.read(consul, files).recursors(), forwardNetworks);
     return check.found;
   }
 
@@ -142,9 +153,8 @@ final class MoveCheck {
       found
           .decisions()
           .add(
-              "Consul has no ACLs, so any client without a token may still do everything; one that"
-                  + " sends an unknown token is rejected; to require tokens, change"
-                  + " discovery.consul_api_anonymous");
+              "Consul has no ACLs, so any client may still do everything, without a token or with"
+                  + " an unknown one; to require tokens, change discovery.consul_api_anonymous");
       return;
     }
     count(Tokens.read(api, acls, progress));
@@ -259,10 +269,10 @@ final class MoveCheck {
           .decisions()
           .add("script checks will run as the node's user; make sure that it can run them");
     }
-    checkRecursors(AgentDns.read(consul, files).recursors());
   }
 
-  private void checkRecursors(List<String> recursors) {
+  private void checkRecursors(List<String> recursors, List<Network> networks)
+      throws SocketException {
     var dropped = new ArrayList<>(texts(consul.settings(), "DNSRecursors"));
     dropped.removeAll(recursors);
     if (!dropped.isEmpty()) {
@@ -274,18 +284,41 @@ final class MoveCheck {
                   + ", which its files do not list; if they are on its command line, add them to a"
                   + " file");
     }
-    if (!recursors.isEmpty()) {
-      found
-          .carried()
-          .add("the recursors " + Report.some(recursors) + ", for DNS clients on loopback");
-      if (!consul.listeners("DNSAddrs").stream()
-          .allMatch(each -> each.startsWith("127.") || each.startsWith("[::1]"))) {
-        addLoss(
-            Loss.Kind.REMOTE_RECURSION,
-            "recursors for DNS clients outside loopback, such as containers; list their networks in"
-                + " the node's discovery.dns_forward_networks");
+    if (recursors.isEmpty()) {
+      return;
+    }
+    String clients =
+        networks.isEmpty()
+            ? "on loopback"
+            : "in "
+                + String.join(", ", networks.stream().map(Network::toString).toList())
+                + " and on loopback";
+    found.carried().add("the recursors " + Report.some(recursors) + ", for DNS clients " + clients);
+    Set<String> unlisted = dnsAddressesOutside(networks);
+    if (!unlisted.isEmpty()) {
+      addLoss(
+          Loss.Kind.REMOTE_RECURSION,
+          "recursors for the clients of the agent's DNS at "
+              + String.join(", ", unlisted)
+              + ", which would get REFUSED for other domains; list their networks in the node's"
+              + " discovery.dns_forward_networks");
+    }
+  }
+
+  /// A wildcard includes the interfaces that are down, such as a bridge without containers.
+  private Set<String> dnsAddressesOutside(List<Network> networks) throws SocketException {
+    var outside = new TreeSet<String>();
+    for (String listener : consul.listeners("DNSAddrs")) {
+      InetAddress bound = AgentDns.address(listener).getAddress();
+      Set<InetAddress> served =
+          bound.isAnyLocalAddress() ? HostAddresses.assigned() : Set.of(bound);
+      for (InetAddress ip : served) {
+        if (!ip.isLoopbackAddress() && networks.stream().noneMatch(each -> each.contains(ip))) {
+          outside.add(Network.format(ip));
+        }
       }
     }
+    return outside;
   }
 
   private void checkListeners() {

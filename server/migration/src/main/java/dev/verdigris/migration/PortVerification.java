@@ -4,6 +4,7 @@ import dev.verdigris.config.AddressText;
 import dev.verdigris.config.ConsulConfig;
 import dev.verdigris.consul.ConsulClient;
 import dev.verdigris.consul.component.ConsulSetup;
+import dev.verdigris.discovery.dns.Network;
 import dev.verdigris.net.FailureReason;
 import dev.verdigris.net.tls.TlsException;
 import java.io.IOException;
@@ -12,9 +13,11 @@ import java.net.Proxy;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +36,7 @@ final class PortVerification {
   private static final int CONCURRENT_TESTS_MAX = 32;
   private static final int CONNECT_TIMEOUT_MILLIS = 5_000;
 
-  private interface Test {
+  interface Test {
     void run() throws IOException;
 
     default Optional<String> failure() {
@@ -47,14 +50,23 @@ final class PortVerification {
   }
 
   /// @param tests the most demanding one first
-  private record Endpoint(String name, List<Test> tests) {
+  record Endpoint(String protocol, InetSocketAddress address, List<Test> tests) {
+    String name() {
+      return protocol + " at " + addressText();
+    }
+
+    String addressText() {
+      String ip = Network.format(address.getAddress());
+      return (ip.contains(":") ? "[" + ip + "]" : ip) + ":" + address.getPort();
+    }
+
     Endpoint withoutFailingTests() {
       return new Endpoint(
-          name, tests.stream().dropWhile(each -> each.failure().isPresent()).toList());
+          protocol, address, tests.stream().dropWhile(each -> each.failure().isPresent()).toList());
     }
 
     Optional<String> failure() {
-      return tests.getFirst().failure().map(reason -> name + ": " + reason);
+      return tests.getFirst().failure().map(reason -> name() + ": " + reason);
     }
   }
 
@@ -81,13 +93,13 @@ final class PortVerification {
     String name = agent.name() + ".node." + AgentDns.read(agent, move.files()).domain();
     int type = agent.address().contains(":") ? Type.AAAA : Type.A;
     for (InetSocketAddress each : agent.reachableAt("DNSAddrs")) {
-      all.add(dns("DNS over UDP at " + AddressText.of(each), DnsEndpoint.udp(each), name, type));
-      all.add(dns("DNS over TCP at " + AddressText.of(each), DnsEndpoint.tcp(each), name, type));
+      all.add(dns("DNS over UDP", each, DnsEndpoint.udp(each), name, type));
+      all.add(dns("DNS over TCP", each, DnsEndpoint.tcp(each), name, type));
     }
     var served = new ArrayList<Endpoint>();
     for (Endpoint each : concurrently(all, Endpoint::withoutFailingTests)) {
       if (each.tests.isEmpty()) {
-        move.report().line("Cannot verify " + each.name + ": the agent does not respond there.");
+        move.report().line("Cannot verify " + each.name() + ": the agent does not respond there.");
       } else {
         served.add(each);
       }
@@ -111,11 +123,13 @@ final class PortVerification {
           }
         };
     return new Endpoint(
-        (tls == null ? "HTTP at " : "HTTPS at ") + AddressText.of(address),
+        tls == null ? "HTTP" : "HTTPS",
+        address,
         List.of(showsHost, () -> api.get("status/leader"), connects));
   }
 
-  private static Endpoint dns(String label, DnsEndpoint client, String name, int type) {
+  private static Endpoint dns(
+      String protocol, InetSocketAddress address, DnsEndpoint client, String name, int type) {
     Test showsHost =
         () -> {
           Message response = client.ask(name, type);
@@ -124,7 +138,7 @@ final class PortVerification {
                 name + " gets " + Rcode.string(response.getRcode()) + " without a record");
           }
         };
-    return new Endpoint(label, List.of(showsHost, () -> client.ask(name, type)));
+    return new Endpoint(protocol, address, List.of(showsHost, () -> client.ask(name, type)));
   }
 
   private static <T> List<T> concurrently(List<Endpoint> all, Function<Endpoint, T> action) {
@@ -145,9 +159,19 @@ final class PortVerification {
             });
     failures.forEach(each -> move.report().line("failed: " + each));
     if (hasPassed && !endpoints.isEmpty()) {
-      move.report()
-          .line("Verified " + Report.some(endpoints.stream().map(Endpoint::name).toList()) + ".");
+      move.report().line("Verified " + summary(endpoints) + ".");
     }
     return hasPassed;
+  }
+
+  /// Lists every protocol, with its first few addresses.
+  static String summary(List<Endpoint> endpoints) {
+    var addresses = new LinkedHashMap<String, List<String>>();
+    for (Endpoint each : endpoints) {
+      addresses.computeIfAbsent(each.protocol(), _ -> new ArrayList<>()).add(each.addressText());
+    }
+    return addresses.entrySet().stream()
+        .map(each -> each.getKey() + " at " + Report.some(each.getValue()))
+        .collect(Collectors.joining("; "));
   }
 }

@@ -9,6 +9,7 @@ import dev.verdigris.consul.ConsulClient;
 import dev.verdigris.consul.PublishedNodes;
 import dev.verdigris.discovery.consulapi.ConsulApiConfig;
 import dev.verdigris.discovery.dns.DnsConfig;
+import dev.verdigris.discovery.dns.Network;
 import dev.verdigris.net.tls.TlsException;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -17,7 +18,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -137,13 +138,12 @@ final class TakeOver {
   /// Prints what `consul check` does, and returns its losses, corrected for this node's configuration
   /// and the other hosts' stage.
   private List<Loss> check(ConsulAgent agent) throws IOException {
+    List<Network> networks = node.discovery().frontEnd(DnsConfig.class).forwardNetworks();
     Findings found =
-        MoveCheck.run(agent, move.files(), ImportLedger.excludedPrefixes(node), move.progress());
+        MoveCheck.run(
+            agent, move.files(), ImportLedger.excludedPrefixes(node), networks, move.progress());
     found.printWithoutLosses(move.report());
     List<Loss> losses = found.losses();
-    if (!node.discovery().frontEnd(DnsConfig.class).forwardNetworks().isEmpty()) {
-      losses.removeIf(each -> each.kind() == Loss.Kind.REMOTE_RECURSION);
-    }
     if (hasOwnHttps() && !agent.listeners("HTTPSAddrs").isEmpty()) {
       losses.add(
           Loss.Kind.HTTPS.of(
@@ -272,13 +272,13 @@ final class TakeOver {
   }
 
   private void awaitStop(Follower follower) throws IOException, InterruptedException {
-    BooleanSupplier hasFailed = move.request("Stop");
-    move.await(STOP_WAIT_MAX, () -> !isAgentListening(follower) || hasFailed.getAsBoolean());
+    IntSupplier exitStatus = move.request("Stop");
+    move.await(STOP_WAIT_MAX, () -> !isAgentListening(follower) || exitStatus.getAsInt() != 0);
     // A command can fail although its agent is stopping, which takes a few seconds.
-    Duration grace = hasFailed.getAsBoolean() ? FAILED_STOP_WAIT_MAX : Duration.ZERO;
+    Duration grace = exitStatus.getAsInt() != 0 ? FAILED_STOP_WAIT_MAX : Duration.ZERO;
     if (!move.await(grace, () -> !isAgentListening(follower))) {
       throw new MigrationException(
-          (hasFailed.getAsBoolean() ? "the command of --exec has failed, and " : "")
+          HostMove.commandFailure(exitStatus.getAsInt())
               + "the Consul agent has not stopped; if it stops later, start it again");
     }
   }

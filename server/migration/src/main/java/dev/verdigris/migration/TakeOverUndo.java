@@ -21,7 +21,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Returns a host to its Consul agent. The node keeps the registrations until Consul has confirmed them,
@@ -133,9 +133,9 @@ final class TakeOverUndo {
     String before = file.text();
     file.shareRegistrations(TakeOverFile.Stage.RETURNING, move.files());
     AgentState ours = AgentState.ofNode(node);
-    BooleanSupplier hasFailed = move.request("Start");
+    IntSupplier exitStatus = move.request("Start");
     var started = new AtomicReference<ConsulAgent>();
-    var lastFailure = new AtomicReference<>("the command of --exec has failed");
+    var lastFailure = new AtomicReference<>("");
     move.await(
         START_WAIT_MAX,
         () -> {
@@ -148,13 +148,17 @@ final class TakeOverUndo {
             return true;
           } catch (IOException notReady) { // it also rejects tokens until it has found a server
             lastFailure.set(String.valueOf(notReady.getMessage()));
-            return hasFailed.getAsBoolean();
+            return exitStatus.getAsInt() != 0;
           }
         });
     ConsulAgent agent = started.get();
     if (agent == null) {
       throw new MigrationException(
-          "the Consul agent has not started: " + lastFailure.get() + "; " + restore(before));
+          HostMove.commandFailure(exitStatus.getAsInt())
+              + "the Consul agent has not started: "
+              + lastFailure.get()
+              + "; "
+              + restore(before));
     }
     file.shareRegistrations(TakeOverFile.Stage.PREPARED, move.files());
     return agent;

@@ -1,11 +1,14 @@
 package dev.verdigris.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import dev.verdigris.config.ConsulConfig;
 import dev.verdigris.consul.ConsulClient;
 import dev.verdigris.discovery.definition.Probe;
+import dev.verdigris.discovery.dns.Network;
 import dev.verdigris.migration.testing.CurrentConsul;
+import dev.verdigris.net.HostAddresses;
 import dev.verdigris.net.tls.CertificateAuthority;
 import dev.verdigris.net.tls.CertificateFiles;
 import dev.verdigris.net.tls.KeyFiles;
@@ -77,6 +80,7 @@ class MoveCheckTest {
             ConsulAgent.read(api),
             AgentFiles.read(List.of(config)),
             Set.of(),
+            List.of(),
             new Progress(_ -> {}))
         .losses()
         .stream()
@@ -96,7 +100,7 @@ class MoveCheckTest {
           'EnableAgentTLSForChecks':true | enable_agent_tls_for_checks
           'HTTPSAddrs':['tcp://127.0.0.1:8501'] | whether it has verify_incoming [https]
           'HTTPSAddrs':['tcp://127.0.0.1:8501'],'VerifyIncoming':false | cert_file
-          'DNSAddrs':['tcp://0.0.0.0:8600'],'DNSRecursors':['127.0.0.1:1'] | [remote-recursion]
+          'DNSAddrs':['tcp://192.0.2.1:8600'],'DNSRecursors':['127.0.0.1:1'] | [remote-recursion]
           'ACLsEnabled':true,'DNSAddrs':['tcp://127.0.0.1:8600'] | [dns-acls]
           'ACLsEnabled':true,'ACLEnableKeyListPolicy':true | [key-listing]
           'DNSSOA':{'Minttl':60,'Retry':600} | [setting:dns_config.soa.min_ttl]
@@ -128,6 +132,24 @@ class MoveCheckTest {
     Files.writeString(config.resolve("agent.hcl"), hcl);
 
     assertThat(unsupported()).singleElement().asString().endsWith(name);
+  }
+
+  @Test
+  void remoteRecursionNamesTheAddressesBehindAWildcard() throws IOException {
+    List<String> addresses =
+        HostAddresses.assigned().stream()
+            .filter(each -> !each.isLoopbackAddress())
+            .map(Network::format)
+            .toList();
+    assumeFalse(addresses.isEmpty(), "this host has only loopback");
+    configure("'DNSAddrs':['tcp://0.0.0.0:8600'],'DNSRecursors':['127.0.0.1:1']");
+
+    assertThat(unsupported())
+        .singleElement()
+        .asString()
+        .contains(addresses)
+        .doesNotContain("127.0.0.1")
+        .endsWith("[remote-recursion]");
   }
 
   @Test

@@ -115,7 +115,8 @@ public final class ConsulApiSection implements FrontEndType<ConsulApiConfig> {
               + listener
               + " can register services and make this node send requests, because "
               + ANONYMOUS.path()
-              + " is \"write\"");
+              + " is \"write\": list only loopback addresses there, or give the clients tokens and"
+              + " change \"write\" to \"read\" or \"none\"");
     }
   }
 

@@ -171,7 +171,8 @@ public final class DnsSection implements FrontEndType<DnsConfig> {
               + " ("
               + values.origin(ADDR)
               + ") can look up all services, nodes and zones, because DNS has no authentication:"
-              + " keep the address off the internet");
+              + " keep the address off the internet with a firewall, or list only loopback and"
+              + " private addresses there");
     }
   }
 

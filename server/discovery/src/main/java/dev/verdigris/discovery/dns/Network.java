@@ -18,7 +18,12 @@ public record Network(InetAddress address, int prefixLength) {
     return length > address.getAddress().length * Byte.SIZE ? null : new Network(address, length);
   }
 
-  boolean contains(InetAddress other) {
+  /// Returns the shortest text of an address, such as `::1` (RFC 5952).
+  public static String format(InetAddress address) {
+    return NetUtil.toAddressString(address);
+  }
+
+  public boolean contains(InetAddress other) {
     byte[] own = address.getAddress();
     byte[] given = other.getAddress();
     return own.length == given.length
@@ -28,6 +33,6 @@ public record Network(InetAddress address, int prefixLength) {
 
   @Override
   public String toString() {
-    return address.getHostAddress() + "/" + prefixLength;
+    return format(address) + "/" + prefixLength;
   }
 }

@@ -71,6 +71,17 @@ final class Responder {
       new Answer.Failure(
           Rcode.NOTIMP, ExtendedErrorCodeOption.NOT_SUPPORTED, "only queries are supported");
 
+  private static final Answer.Failure UNLISTED_CLIENT =
+      new Answer.Failure(
+          Rcode.REFUSED,
+          ExtendedErrorCodeOption.NOT_AUTHORITATIVE,
+          "the name is outside this server's zones, and the client is not in"
+              + " discovery.dns_forward_networks");
+  private static final Answer.Failure RECURSION_NOT_DESIRED =
+      new Answer.Failure(
+          Rcode.REFUSED,
+          ExtendedErrorCodeOption.NOT_AUTHORITATIVE,
+          "the name is outside this server's zones, and the query does not request recursion");
   private static final Answer.Failure NOT_FORWARDED =
       new Answer.Failure(
           Rcode.SERVFAIL,
@@ -271,11 +282,19 @@ final class Responder {
       }
       Zone zone = zoneOf(question.getName());
       if (zone == null && !question.getName().subdomain(ARPA)) {
-        return forwardOr(Answer.NOT_AUTHORITATIVE);
+        return forwardOr(outsideZones());
       } else if (!catalog.isReady()) {
         return zone == null ? forwardOr(NOT_READY) : fail(NOT_READY);
       }
       return zone == null ? respondInReverse() : respondFrom(zone);
+    }
+
+    /// Returns the refusal for a name outside the zones, in case the query is not forwarded.
+    private Answer.Failure outsideZones() {
+      if (forwarder == null) {
+        return Answer.NOT_AUTHORITATIVE;
+      }
+      return offersRecursion ? RECURSION_NOT_DESIRED : UNLISTED_CLIENT;
     }
 
     private CompletableFuture<byte[]> forwardOr(Answer.Failure refusal) {
@@ -300,7 +319,7 @@ final class Responder {
     private CompletableFuture<byte[]> respondInReverse() {
       Rdata pointer = catalogZone.pointer(question.getName());
       if (pointer == null) {
-        return forwardOr(Answer.NOT_AUTHORITATIVE);
+        return forwardOr(outsideZones());
       }
       ResponseWriter response = authoritativeWriter();
       if (question.getType() == Type.PTR || question.getType() == Type.ANY) {

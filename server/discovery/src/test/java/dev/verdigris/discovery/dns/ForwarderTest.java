@@ -21,8 +21,11 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.xbill.DNS.EDNSOption;
+import org.xbill.DNS.ExtendedErrorCodeOption;
 import org.xbill.DNS.Flags;
 import org.xbill.DNS.Message;
+import org.xbill.DNS.OPTRecord;
 import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Section;
 
@@ -106,6 +109,27 @@ class ForwarderTest {
     assertThat(
             send(query("a.node.consul", "A"), Transport.UDP, client).getHeader().getFlag(Flags.RA))
         .isEqualTo(!expected.equals("REFUSED"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "192.0.2.1, b.node.test, the client is not in discovery.dns_forward_networks",
+    "192.0.2.1, 9.2.0.192.in-addr.arpa, the client is not in discovery.dns_forward_networks",
+    "127.0.0.1, b.node.test, the query does not request recursion"
+  })
+  void refusalSaysWhyTheQueryIsNotForwarded(String client, String name, String reason) {
+    Message query = query(name, "A");
+    query.getHeader().unsetFlag(Flags.RD);
+    query.removeAllRecords(Section.ADDITIONAL);
+    query.addRecord(new OPTRecord(1_232, 0, 0), Section.ADDITIONAL);
+
+    Message response = send(query, Transport.UDP, client);
+
+    assertThat(response.getRcode()).isEqualTo(Rcode.REFUSED);
+    assertThat(response.getOPT().getOptions(EDNSOption.Code.EDNS_EXTENDED_ERROR))
+        .singleElement()
+        .isInstanceOfSatisfying(
+            ExtendedErrorCodeOption.class, error -> assertThat(error.getText()).endsWith(reason));
   }
 
   @ParameterizedTest
