@@ -100,9 +100,9 @@ def test_job_is_placed_registered_and_deployed(own_cluster: Cluster, tmp_path: P
     cluster = own_cluster
     cluster.start(requires_tokens=True)
     assert isinstance(cluster.first, VerdigrisAgent)
-    token = cluster.first.add_token(manual.example(PAGE, "hcl", {}, index=1))
+    token = cluster.first.add_token(manual.example(PAGE, "hcl", {}))
     cluster.first.add_user(
-        "anonymous", manual.example(PAGE, "hcl", {"nomad/": "greeting"}, index=2)
+        "anonymous", manual.example(PAGE, "hcl", {"nomad/": "greeting"}, index=1)
     )
     port = reserve_port()
     file = tmp_path / "nomad.json"

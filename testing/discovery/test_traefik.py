@@ -45,7 +45,7 @@ def test_traffic_moves_when_an_instance_stops(cluster: Cluster, tmp_path: Path, 
 def test_policy_limits_the_services_that_get_traffic(own_cluster: Cluster, tmp_path: Path) -> None:
     own_cluster.start(("first",), requires_tokens=True)
     agent = own_cluster.first
-    rules = manual.example("guides/moving-from-consul.md", "hcl", {}, index=3)
+    rules = manual.example("guides/moving-from-consul.md", "hcl", {}, index=2)
     token = agent.add_token(rules + 'service "db" { policy = "deny" }')
     port = reserve_port()
     command: list[str | Path] = [
