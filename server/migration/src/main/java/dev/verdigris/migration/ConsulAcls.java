@@ -1,6 +1,5 @@
 package dev.verdigris.migration;
 
-
 import dev.verdigris.access.Access;
 import dev.verdigris.access.Identity;
 import dev.verdigris.access.Policy;
