@@ -1,5 +1,6 @@
 package dev.verdigris.discovery.admin;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -20,7 +21,8 @@ class ProbeRequestTest {
                 """));
     var request = new ProbeRequest(List.of("c"), List.of("/etc/consul.d"), List.of(check));
 
-    assertThat(ProbeRequest.fromJson(Json.parse(request.encode()))).isEqualTo(request);
+    assertThat(ProbeRequest.fromJson(requireNonNull(Json.parse(request.encode()))))
+        .isEqualTo(request);
   }
 
   @Test
@@ -31,7 +33,7 @@ class ProbeRequestTest {
             {"Service":{"Probe":{"ids":["c"],"definitions":[{"Name":"c","Args":["true"],"Interval":"5s"}]}}}
             """);
 
-    assertThatThrownBy(() -> ProbeRequest.fromJson(json))
+    assertThatThrownBy(() -> ProbeRequest.fromJson(requireNonNull(json)))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("runs a program");
   }
