@@ -292,10 +292,15 @@ final class DiscoveryOracle {
       return false;
     }
     if (instance.kind.outlivesOwner()) {
+      Duration kept = KEEP_UNSUPERVISED.minus(DOWN);
+      boolean hasExpired =
+          timeline.of(asker, host).unheard.lasts(kept)
+              || (asker != host
+                  && (timeline.of(asker).disconnected.lasts(kept)
+                      || owner.disconnected.lasts(kept)));
       return (isFirstFault() || timeline.orderly.lasts(SETTLE))
-          && !timeline.of(asker, host).unheard.lasts(KEEP_UNSUPERVISED.minus(DOWN))
-          && (owner.serving.lasts(SETTLE)
-              || owner.outage.compareTo(KEEP_UNSUPERVISED.minus(DOWN)) < 0);
+          && !hasExpired
+          && (owner.serving.lasts(SETTLE) || owner.outage.compareTo(kept) < 0);
     }
     // The first check after the start must end within the grace period too.
     Duration grace = (host.exit == Exit.STOPPED ? RESTART_GRACE : CRASH_GRACE).minusSeconds(1);

@@ -52,6 +52,17 @@ class DiscoveryScenarioTest {
   }
 
   @Test
+  void nodeThatReceivesNoGossipKeepsAnInstanceOnlyAsLongAsOneThatIsCutOff() {
+    DiscoveryHost asker = hosts.getFirst();
+    cluster.cut(hosts.subList(1, HOSTS), List.of(asker), false, false);
+
+    observe(9 * 60);
+    assertThat(hostsThatDiffer(only, true)).isEmpty();
+    observe(2 * 60);
+    assertThat(hostsThatDiffer(only, true)).containsExactly(asker);
+  }
+
+  @Test
   void passBringsAnInstanceBackWhileItsAgentIsDead() {
     cluster.crash(owner);
     observe(8);

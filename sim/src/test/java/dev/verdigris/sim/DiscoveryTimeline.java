@@ -52,6 +52,9 @@ final class DiscoveryTimeline {
     final Streak storeWorking = new Streak();
     final Streak fileWorking = new Streak();
 
+    /// Gossip with every other host is cut in at least one direction, so membership declares them down.
+    final Streak disconnected = new Streak();
+
     /// The node is not in maintenance.
     final Streak inService = new Streak();
 
@@ -86,6 +89,12 @@ final class DiscoveryTimeline {
       isolated.update(agent != null && agent.registry.health().failures().isIsolated());
       off.update(host.state == DiscoveryHost.State.OFF);
       silent.update(agent == null && !hasJustReturned);
+      disconnected.update(
+          cluster.hosts.stream()
+              .allMatch(
+                  each ->
+                      each == host
+                          || cluster.world.network.isCutEitherWay(each.index, host.index)));
       fileWorking.update(host.agent == null || host.agent.canWriteRegistrations());
       serving.update(agent != null && agent.catalog.isReady());
       storeWorking.update(cluster.isStoreWorking(host));
