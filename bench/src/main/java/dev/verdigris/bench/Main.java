@@ -18,6 +18,7 @@ import picocli.CommandLine.Spec;
       AccuracyCommand.class,
       CrowdCommand.class,
       ReceiverCommand.class,
+      SettledCommand.class,
       RoutingCommand.class,
       ReleaseCommand.class,
       PostgresCommand.class,

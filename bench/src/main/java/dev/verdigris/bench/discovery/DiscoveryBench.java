@@ -76,7 +76,7 @@ public final class DiscoveryBench {
 
   private String baseline(Workload workload) {
     return switch (workload) {
-      case COLD, DNS, HEALTH_3, HEALTH_100, PROPAGATION, FAILOVER, CHECKS, IDLE -> consulVersion;
+      case COLD, DNS, HEALTH_3, HEALTH_100, PROPAGATION, FAILOVER, CHECKS -> consulVersion;
       case CGROUP -> "none";
       case POLICY -> "without a policy";
       case WATCHERS -> "without watchers";
@@ -94,7 +94,7 @@ public final class DiscoveryBench {
           ColdLatency.compare(
               settings,
               round -> Products.startVerdigris(sandbox, "cold" + round + "-", 3),
-              _ -> startConsul(3));
+              _ -> startConsul());
       case DNS -> dns();
       case HEALTH_3 -> health(3);
       case HEALTH_100 -> health(100);
@@ -103,7 +103,6 @@ public final class DiscoveryBench {
       case WATCHERS -> IdleWatchers.measure(settings, verdigris());
       case FAILOVER -> Failover.compare(settings, verdigris(), consul());
       case CHECKS -> CheckCost.compare(settings, verdigris(), consul());
-      case IDLE -> footprint().idle(startConsul(5));
       case CGROUP -> footprint().confined();
       case LARGE_SERVICE -> catalogSize().statusChanges();
       case CATALOG_SIZE -> catalogSize().lookups();
@@ -155,16 +154,16 @@ public final class DiscoveryBench {
 
   private Cluster consul() throws IOException, InterruptedException {
     if (consul == null) {
-      consul = startConsul(3);
+      consul = startConsul();
     }
     return consul;
   }
 
-  private Cluster startConsul(int size) throws IOException, InterruptedException {
+  private Cluster startConsul() throws IOException, InterruptedException {
     Path program = settings.consul() == null ? Products.installConsul(sandbox) : settings.consul();
     consulVersion =
         sandbox.run(new ProcessBuilder(program.toString(), "version")).split("\n", 2)[0];
-    return Products.startConsul(sandbox, program, size);
+    return Products.startConsul(sandbox, program, 3);
   }
 
   private Footprint footprint() throws InterruptedException {

@@ -18,38 +18,12 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Measures what an agent costs its host: when it is idle, and at worst in a small cgroup.
+/// Measures what an agent costs its host at worst, in a small cgroup.
 record Footprint(DiscoverySettings settings, ProductSandbox sandbox) {
-  private static final Duration WARM_UP = Duration.ofMinutes(2);
-  private static final Duration WINDOW = Duration.ofSeconds(20);
   private static final long LIMIT_MIB = 192;
 
   /// The environment variable with the directory of a cgroup that is delegated to the benchmark.
   private static final String CGROUP_PARENT = "VERDIGRIS_BENCH_CGROUP";
-
-  /// Compares a node in a cluster of five with the last of five Consul agents, which is a client.
-  List<Row> idle(Cluster consul) throws IOException, InterruptedException {
-    Cluster verdigris = Products.startVerdigris(sandbox, "idle", 5);
-    Agent node = verdigris.agents().getLast();
-    Agent client = consul.agents().getLast();
-    Thread.sleep(settings.scaled(WARM_UP));
-    var cpu = new Turns<Double>(new ArrayList<>(), new ArrayList<>());
-    Duration window = settings.scaled(WINDOW);
-    for (int round = 0; round < settings.rounds(); round++) {
-      double nodeBefore = node.cpuSeconds();
-      double clientBefore = client.cpuSeconds();
-      Thread.sleep(window);
-      cpu.subject().add(node.cpuSeconds() - nodeBefore);
-      cpu.baseline().add(client.cpuSeconds() - clientBefore);
-    }
-    var memory = new Turns<>(List.of(node.memoryMebibytes()), List.of(client.memoryMebibytes()));
-    verdigris.kill();
-    consul.kill();
-    return List.of(
-        memory.row("Idle agent, resident MiB", each -> each, Row.Target.ratioAtMost(2)),
-        cpu.row(
-            "  % of a core", each -> each * 1e5 / window.toMillis(), Row.Target.ratioAtMost(1.5)));
-  }
 
   /// Runs a node with a catalog, checks and abusive clients in a cgroup or, if none is delegated,
   /// with the same limit as its setting. Fails if the node exits, or DNS misses or errs in an answer.

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.function.IntFunction;
 
 /// Configures and starts the two products that the benchmark compares.
-final class Products {
+public final class Products {
   private static final String CONSUL_VERSION = "1.7.3";
 
   private Products() {}
@@ -19,7 +19,7 @@ final class Products {
   /// Starts Verdigris nodes as users start them. Only the limits on registrations are raised.
   ///
   /// @param name the prefix of the nodes' names and directories
-  static Cluster startVerdigris(ProductSandbox sandbox, String name, int size)
+  public static Cluster startVerdigris(ProductSandbox sandbox, String name, int size)
       throws IOException, InterruptedException {
     return startVerdigris(sandbox, name, size, size);
   }
@@ -90,7 +90,7 @@ final class Products {
   }
 
   /// Starts Consul agents. The first three are servers, with the Raft timing that Consul recommends.
-  static Cluster startConsul(ProductSandbox sandbox, Path program, int size)
+  public static Cluster startConsul(ProductSandbox sandbox, Path program, int size)
       throws IOException, InterruptedException {
     IntFunction<Path> configs = i -> sandbox.directory().resolve("consul" + i + ".json");
     Cluster cluster =

@@ -11,7 +11,6 @@ public enum Workload {
   WATCHERS("watchers"),
   FAILOVER("failover"),
   CHECKS("checks"),
-  IDLE("idle"),
   CGROUP("cgroup"),
   LARGE_SERVICE("large-service"),
   CATALOG_SIZE("catalog-size"),

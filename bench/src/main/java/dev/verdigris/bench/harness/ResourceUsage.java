@@ -91,6 +91,11 @@ public final class ResourceUsage {
     return counter(Path.of("/proc", String.valueOf(process.pid()), "io"), "write_bytes:");
   }
 
+  /// Like [#writtenBytes], for the calling platform thread.
+  public static long writtenBytesOfThisThread() throws IOException {
+    return counter(Path.of("/proc/thread-self/io"), "write_bytes:");
+  }
+
   /// Returns the first number on the line of a file that begins with `label`.
   public static long counter(Path file, String label) throws IOException {
     Matcher line =

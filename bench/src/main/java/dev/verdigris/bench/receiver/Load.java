@@ -51,7 +51,7 @@ public record Load(int rows, int registrations, int statusChanges, int queries) 
     return rows + registrations + statusChanges;
   }
 
-  boolean needsDiscovery() {
+  public boolean needsDiscovery() {
     return registrations + statusChanges > 0;
   }
 }

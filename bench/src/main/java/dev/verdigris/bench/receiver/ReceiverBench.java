@@ -1,12 +1,9 @@
 package dev.verdigris.bench.receiver;
 
-import dev.verdigris.bench.harness.Agent;
 import dev.verdigris.bench.harness.ProductSandbox;
 import dev.verdigris.bench.harness.ReportHeader;
-import dev.verdigris.bench.harness.ResourceUsage;
 import dev.verdigris.bench.harness.Rounds;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -26,6 +23,8 @@ public record ReceiverBench(
     Duration duration,
     Testbed.Factory crowds,
     Consumer<String> progress) {
+  private record Usage(Cost cost, double trafficKilobytes) {}
+
   public ReceiverReport run(List<Integer> sizes, List<Load> loads)
       throws IOException, InterruptedException {
     ReportHeader header = ReportHeader.begin("receiver");
@@ -38,8 +37,8 @@ public record ReceiverBench(
               contender,
               members,
               loads,
-              (load, cost) -> {
-                samples.add(new ReceiverReport.Sample(contender.name(), members, load, cost));
+              (load, usage) -> {
+                samples.add(new ReceiverReport.Sample(contender.name(), members, load, usage.cost(), usage.trafficKilobytes()));
                 progress.accept(samples.getLast().summary());
               });
           System.gc(); // otherwise a crowd is collected while the next one runs
@@ -51,7 +50,7 @@ public record ReceiverBench(
   }
 
   private void measure(
-      Contender contender, int members, List<Load> loads, BiConsumer<Load, Cost> out)
+      Contender contender, int members, List<Load> loads, BiConsumer<Load, Usage> out)
       throws IOException, InterruptedException {
     boolean isSmall = members == ThreeNodes.SIZE;
     List<Load> ofRows = loads.stream().filter(load -> isSmall && !load.needsDiscovery()).toList();
@@ -73,12 +72,9 @@ public record ReceiverBench(
         case Contender.Sqlite _ -> {
           for (Load load : ofRows) {
             if (load.rows() > 0 && load.queries() == 0) {
-              out.accept(
-                  load,
-                  PlainSqlite.measure(
-                      Files.createTempFile(sandbox.directory(), "plain", ".db"),
-                      load.rows(),
-                      duration));
+              try (var database = new PlainSqlite(sandbox.directory())) {
+                out.accept(load, new Usage(database.measure(load.rows(), duration), 0));
+              }
             }
           }
         }
@@ -86,38 +82,30 @@ public record ReceiverBench(
     }
   }
 
-  private void measure(Testbed testbed, List<Load> loads, BiConsumer<Load, Cost> out)
+  private void measure(Testbed testbed, List<Load> loads, BiConsumer<Load, Usage> out)
       throws IOException, InterruptedException {
     try (testbed) {
       for (Load load : loads) {
         try (var queries = new LiveQueries(testbed, load)) {
-          Cost cost = measure(testbed, load);
+          Usage usage = measure(testbed, load);
           testbed.awaitArrival();
           if (load.queries() > 0 && load.changesPerSecond() > 0 && queries.events() == 0) {
             throw new IOException("the live queries got no event under " + load.label());
           }
-          out.accept(load, cost);
+          out.accept(load, usage);
         }
       }
     }
   }
 
-  private Cost measure(Testbed testbed, Load load) throws IOException, InterruptedException {
-    Agent receiver = testbed.receiver();
-    ProcessHandle process = receiver.process().handle();
-    double cpuBefore = receiver.cpuSeconds();
-    long writtenBefore = ResourceUsage.writtenBytes(process);
+  private Usage measure(Testbed testbed, Load load) throws IOException, InterruptedException {
     long trafficBefore = testbed.trafficBytes();
     long start = System.nanoTime();
-    testbed.run(load, duration);
+    Cost cost = Cost.of(testbed.receiver(), time -> testbed.run(load, time), duration);
     double slowdown = (double) (System.nanoTime() - start) / duration.toNanos();
     if (slowdown > 1.1) {
       progress.accept("the load took " + Rounds.format(slowdown) + " times as long as planned");
     }
-    return new Cost(
-        100 * (receiver.cpuSeconds() - cpuBefore) / duration.toSeconds(),
-        (ResourceUsage.writtenBytes(process) - writtenBefore) / 1e3 / duration.toSeconds(),
-        (testbed.trafficBytes() - trafficBefore) / 1e3 / duration.toSeconds(),
-        receiver.memoryMebibytes());
+    return new Usage(cost, (testbed.trafficBytes() - trafficBefore) / 1e3 / duration.toSeconds());
   }
 }

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The results of [ReceiverBench], with a table for each product that the first is compared with.
 public final class ReceiverReport implements Report {
-  record Sample(String product, int members, Load load, Cost cost) {
+  /// @param trafficKilobytes per second
+  record Sample(String product, int members, Load load, Cost cost, double trafficKilobytes) {
     String setting() {
       return members + " members, " + load.label();
     }
@@ -27,7 +28,7 @@ public final class ReceiverReport implements Report {
           setting(),
           cost.cpuPercent(),
           cost.diskKilobytes(),
-          cost.trafficKilobytes(),
+          trafficKilobytes,
           cost.memoryMebibytes());
     }
 
@@ -44,7 +45,7 @@ public final class ReceiverReport implements Report {
           "disk_kb_per_second",
           cost.diskKilobytes(),
           "traffic_kb_per_second",
-          cost.trafficKilobytes(),
+          trafficKilobytes,
           "resident_mib",
           cost.memoryMebibytes());
     }
@@ -64,7 +65,7 @@ public final class ReceiverReport implements Report {
     for (String setting : samples.stream().map(Sample::setting).distinct().toList()) {
       List<Sample> own = select(samples.getFirst().product(), setting);
       List<Sample> baseline = select(other, setting);
-      BiConsumer<String, ToDoubleFunction<Cost>> add =
+      BiConsumer<String, ToDoubleFunction<Sample>> add =
           (name, figure) -> {
             List<Double> compared = values(baseline, figure);
             boolean hasRatio = !compared.isEmpty() && !compared.contains(0.0);
@@ -77,17 +78,17 @@ public final class ReceiverReport implements Report {
           };
       Load load = own.getFirst().load();
       int changes = load.changesPerSecond();
-      add.accept(setting + ": CPU, %", Cost::cpuPercent);
+      add.accept(setting + ": CPU, %", each -> each.cost().cpuPercent());
       if (changes > 0) {
-        add.accept("  CPU per change, ms", cost -> 10 * cost.cpuPercent() / changes);
-        add.accept("  disk writes per change, kB", cost -> cost.diskKilobytes() / changes);
+        add.accept("  CPU per change, ms", each -> 10 * each.cost().cpuPercent() / changes);
+        add.accept("  disk writes per change, kB", each -> each.cost().diskKilobytes() / changes);
       }
       if (load.queries() == 0) { // in a crowd, their events would count as traffic
         add.accept(
             changes > 0 ? "  traffic per change, kB" : "  traffic, kB/s",
-            cost -> cost.trafficKilobytes() / Math.max(1, changes));
+            each -> each.trafficKilobytes() / Math.max(1, changes));
       }
-      add.accept("  resident memory, MiB", Cost::memoryMebibytes);
+      add.accept("  resident memory, MiB", each -> each.cost().memoryMebibytes());
     }
     return rows;
   }
@@ -98,8 +99,8 @@ public final class ReceiverReport implements Report {
         .toList();
   }
 
-  private static List<Double> values(List<Sample> rounds, ToDoubleFunction<Cost> figure) {
-    return rounds.stream().map(each -> figure.applyAsDouble(each.cost())).toList();
+  private static List<Double> values(List<Sample> rounds, ToDoubleFunction<Sample> figure) {
+    return rounds.stream().map(figure::applyAsDouble).toList();
   }
 
   @Override

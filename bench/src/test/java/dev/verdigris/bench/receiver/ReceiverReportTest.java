@@ -18,8 +18,8 @@ class ReceiverReportTest {
         new ReceiverReport(
             ReportHeader.begin("receiver"),
             List.of(
-                new ReceiverReport.Sample("new", 3, load, new Cost(10, 2_000, 100, 150)),
-                new ReceiverReport.Sample("old", 3, load, new Cost(20, 1_000, 100, 150))));
+                new ReceiverReport.Sample("new", 3, load, new Cost(10, 2_000, 150, 80), 100),
+                new ReceiverReport.Sample("old", 3, load, new Cost(20, 1_000, 150, 80), 100)));
 
     List<Row> rows = report.rowsAgainst("old", Row.Target.NO_HIGHER);
 
