@@ -43,7 +43,7 @@ record HostEvidence(Host host, Set<String> instances, Map<String, Row> rows) {
     UNAFFECTED,
     /// The outage [keeps][Outage#keeps] it in the answers.
     KEPT,
-    /// It fails a check at a peer, or a node has requested its deregistration.
+    /// It fails a check at a peer and no other confirms it, or a node has requested its deregistration.
     REFUTED,
     /// A peer confirms it, but it has been dropped.
     CONFIRMED_TOO_LATE,

@@ -26,7 +26,8 @@ public record OwnerStatus(Agent agent, Map<String, Verdict> exceptions) {
     SUPERVISED,
     /// Its owner is down, but it passed, and a peer confirms that it works.
     UNSUPERVISED,
-    /// Its owner is silent, and no peer confirms that it works.
+    /// Its owner is silent, and no peer confirms that it works. A later confirmation can bring it
+    /// back, unless the [Outage] has dropped it.
     DROPPED,
     /// As `DROPPED`, but this node has been isolated for a short time. It is the last resort.
     LAST_KNOWN,
