@@ -38,7 +38,9 @@ public record ReceiverBench(
               members,
               loads,
               (load, usage) -> {
-                samples.add(new ReceiverReport.Sample(contender.name(), members, load, usage.cost(), usage.trafficKilobytes()));
+                samples.add(
+                    new ReceiverReport.Sample(
+                        contender.name(), members, load, usage.cost(), usage.trafficKilobytes()));
                 progress.accept(samples.getLast().summary());
               });
           System.gc(); // otherwise a crowd is collected while the next one runs
