@@ -4,7 +4,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// `ALTER TABLE`. SQLite allows one change per statement and cannot alter the default, type,
-/// primary key or foreign keys of an existing column; only PostgreSQL clients send those changes.
+/// primary key or foreign keys of an existing column. Those changes use PostgreSQL's syntax.
 ///
 /// @param ifExists whether a missing table is ignored
 public record AlterTable(
