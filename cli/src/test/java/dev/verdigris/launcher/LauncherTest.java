@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests the launcher script in a simulated distribution directory, with a shell script in place of
 /// the JDK.
@@ -145,6 +146,24 @@ class LauncherTest {
     var link = directory.resolve("link");
     Files.createSymbolicLink(link, Path.of("my app/bin/verdigris"));
     assertThat(Shell.run(link, environment, "x").out()).contains("\n-Xmx64m\n-Dglob=*\n-cp\n");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"my app/bin/verdigris", "checkout/verdigris"})
+  void linkNamedCorrosionEnablesCompatibility(String target) throws Exception {
+    Path checkout = directory.resolve("checkout");
+    Files.createDirectories(checkout.resolve("build"));
+    Files.createDirectories(checkout.resolve("cli/target/dist"));
+    Shell.install(
+        checkout.resolve("verdigris"), Files.readString(Shell.root().resolve("verdigris")));
+    Shell.executable(checkout.resolve("build/up-to-date"), "exit 0");
+    Files.createSymbolicLink(checkout.resolve("cli/target/dist/verdigris"), app);
+    Path link = Files.createSymbolicLink(directory.resolve("corrosion"), Path.of(target));
+
+    assertThat(Shell.run(link, environment, "agent").out())
+        .endsWith("Main\n--corrosion-compat\nagent\n");
+    assertThat(Shell.run(directory.resolve(target), environment, "agent").out())
+        .endsWith("Main\nagent\n");
   }
 
   @Test
