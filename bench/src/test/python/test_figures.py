@@ -78,3 +78,21 @@ def test_routing_compares_the_products_without_the_round_with_the_view() -> None
 
     results = [sample("a", 1), sample("b", 2), sample("a", 3), sample(selection.HOSTS_VIEW, 9)]
     assert selection.routing({"results": results})[0].rounds == {"a": [1, 3], "b": [2]}
+
+
+def test_settled_figures_are_the_last_windows_and_only_products_compete() -> None:
+    def result(product: str, *values: float) -> runs.Report:
+        windows = [dict.fromkeys(selection.COSTS, value) for value in values]
+        return {"product": product, "members": 3, "load": "rows=20", "windows": windows}
+
+    results = [
+        result("Verdigris", 16, 9, 3, 4),
+        result("Corrosion", 9, 8, 7),
+        result(selection.SQLITE, 1, 1),
+    ]
+    cpu, memory, _ = selection.settled({"settled_windows": 2, "results": results})
+    assert memory.rounds["Verdigris"] == [16]
+    assert comparison_table([cpu]).splitlines()[::2] == [
+        "|  | Verdigris | Its first minute | Corrosion | plain SQLite |",
+        "| 20 updates/s: CPU, % of a core | **3.5 (3 to 4)** | 16 | 7.5 (7 to 8) | 1 |",
+    ]

@@ -9,6 +9,7 @@ from figures.runs import REPOSITORY, RESULTS, Report
 from figures.tables import comparison_table
 
 PAGES = [REPOSITORY / "README.md", REPOSITORY / "docs/performance.md"]
+HEADLINE_RUNS = ["discovery", "corrosion", "settled", "routing"]
 MARKED = re.compile(r"(<!-- figures: (\w+) -->).*?(<!-- end of figures -->)", re.DOTALL)
 
 
@@ -20,28 +21,30 @@ def render(stored: dict[str, Report]) -> dict[Path, str]:
     discovery = selection.discovery(stored["discovery"])
     peers = selection.database(stored["peers"])
     corrosion = selection.database(stored["corrosion"])
+    settled = selection.settled(stored["settled"])
+    routing = selection.routing(stored["routing"])
     headline = [
         replace(accuracy["total"], title="Wrong DNS answers under faults, instance-seconds"),
         replace(accuracy["starts"], title="Of those, in the restart tests"),
-        *selection.headline([*discovery, *corrosion]),
+        *selection.headline([*discovery, *corrosion, *settled, *routing]),
     ]
     parts = {
         "headline": comparison_table(headline, missing="")
-        + origin([*faults, stored["discovery"], stored["corrosion"]]),
+        + origin([*faults, *(stored[name] for name in HEADLINE_RUNS)]),
         "accuracy": comparison_table(list(accuracy.values()), "Wrong answers, instance-seconds")
         + origin(faults)
         + f" Runs: {len(faults)}.",
         "discovery": comparison_table(discovery) + origin([stored["discovery"]]),
-        "sizing": selection.sizing_table(receivers) + origin(receivers),
+        "sizing": comparison_table(settled, missing="") + origin([stored["settled"]]),
+        "traffic": selection.traffic_table(receivers)
+        + origin(receivers)
+        + selection.young_node_in_large_cluster(stored["receiver-800"]),
         "peers": comparison_table(peers) + origin([stored["peers"]]),
         "corrosion": comparison_table(corrosion) + origin([stored["corrosion"]]),
+        "routing": comparison_table(routing, f"{stored['routing']['machines']:,} machines")
+        + origin([stored["routing"]])
+        + selection.routing_by_view(stored["routing"]),
     }
-    if routing := stored.get("routing"):
-        parts["routing"] = (
-            comparison_table(selection.routing(routing), f"{routing['machines']:,} machines")
-            + origin([routing])
-            + selection.routing_by_view(routing)
-        )
     return {
         **{page: fill(page.read_text(encoding="utf-8"), parts) for page in PAGES},
         RESULTS / "accuracy.svg": chart.render(list(accuracy.values()), "instance-seconds"),
@@ -56,12 +59,12 @@ def latest_release(reports: list[Report]) -> list[Report]:
 
 
 def origin(reports: list[Report]) -> str:
-    sources = {
-        f"Verdigris {each['release']} on {each['machine']['processors']} cores"
-        f" ({each['machine']['processor'].replace('(R)', '')})"
-        for each in reports
+    releases = " or ".join(sorted({each["release"] for each in reports}))
+    machines = {
+        f"{machine['processors']} cores ({machine['processor'].replace('(R)', '')})"
+        for machine in (each["machine"] for each in reports)
     }
-    return f"\n\nMeasured with {' and '.join(sorted(sources))}."
+    return f"\n\nMeasured with Verdigris {releases} on {' or '.join(sorted(machines))}."
 
 
 def fill(page: str, parts: dict[str, str]) -> str:

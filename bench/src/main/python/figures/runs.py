@@ -16,7 +16,8 @@ ACCURACY = "accuracy --testbeds 3"
 
 # The arguments of `bench/run` for each run.
 ARGUMENTS = {
-    "discovery": "discovery --only cold,dns,health-3,idle",
+    "settled": "settled",
+    "discovery": "discovery --only cold,dns,health-3",
     "receiver": "receiver --members 3 --loads idle,rows=20,rows=200",
     "receiver-800": "receiver --members 800 --loads rows=200+status=20",
     "peers": DATABASE + ",start",
@@ -52,7 +53,7 @@ def measure(name: str, corrosion: Path | None, previous: Path | None) -> None:
     command = ["bench/run", *ARGUMENTS[name].split(), "--json", str(output)]
     if name == "corrosion" and corrosion:
         command += ["--build", f"corrosion={corrosion.resolve()}"]
-    if name == "routing" and corrosion:
+    if name in ("routing", "settled") and corrosion:
         command += ["--corrosion", str(corrosion.resolve())]
     if name == "routing" and previous:
         command += ["--build", f"{version_of(previous)}={previous.resolve()}"]

@@ -1,6 +1,7 @@
 """Selects the published figures from the raw results, and gives them their titles."""
 
 from collections import defaultdict
+from dataclasses import replace
 
 from figures.runs import Report
 from figures.tables import Comparison, number, summary, table
@@ -12,8 +13,6 @@ DISCOVERY = {
     "Cold status change to watcher, p50, ms": "Status change to a watcher, first minute, ms",
     "the first, ms": "The first status change after the start, ms",
     "First DNS query, ms": "The first DNS query, 20 s after the start, ms",
-    "% of a core": "CPU of an idle agent, % of a core",
-    "Idle agent, resident MiB": "Memory of an idle agent, MiB",
 }
 DATABASE = {
     "single-row writes, 1 client": "Writes per second, 1 client",
@@ -27,17 +26,6 @@ DATABASE = {
     "process start to first response": "Restart to the first response, s",
     "resident memory of a node, under load": "Memory per node under load, MiB",
 }
-# The README's rows: against each product, some that Verdigris wins and some that it loses.
-HEADLINE = [
-    DISCOVERY["DNS queries, per s"],
-    DISCOVERY["Cold status change to watcher, p50, ms"],
-    DISCOVERY["% of a core"],
-    DISCOVERY["Idle agent, resident MiB"],
-    DATABASE["single-row writes, 16 clients"],
-    DATABASE["write to event at another node, p50, 50 writes/s"],
-    DATABASE["CPU time of all nodes per write, 50 writes/s"],
-    DATABASE["resident memory of a node, under load"],
-]
 ROUTING = {
     "first rows, s": "First rows of the routing table, s",
     "a third of the hosts fail, s": "A third of the hosts fail, until the last event, s",
@@ -47,19 +35,34 @@ ROUTING = {
 }
 HOSTS_VIEW = "verdigris_hosts"
 LOADS = {
-    "idle": "no changes",
+    "idle": "No changes",
     "rows=20": "20 updates/s",
     "rows=200": "200 updates/s",
     "rows=200+status=20": "200 inserts/s and 20 status changes/s",
 }
-
-# A column's title, and its factor from the unit of the raw result.
+# A settled node's costs: the title, and the factor from the unit of the raw result.
 COSTS = {
     "cpu_percent": ("CPU, % of a core", 1.0),
-    "resident_mib": ("Memory, MiB", 1.0),
-    "disk_kb_per_second": ("Disk writes, GB per day", 86_400 / 1e6),
-    "traffic_kb_per_second": ("Traffic, kB/s", 1.0),
+    "resident_mib": ("memory, MiB", 1.0),
+    "disk_kb_per_second": ("disk writes, GB per day", 86_400 / 1e6),
 }
+FIRST_MINUTE = "Its first minute"
+SQLITE = "plain SQLite"
+
+# The README's rows: against each product, some that Verdigris wins and some that it loses.
+HEADLINE = [
+    DISCOVERY["DNS queries, per s"],
+    DISCOVERY["Cold status change to watcher, p50, ms"],
+    "Idle: CPU, % of a core",
+    "Idle: memory, MiB",
+    "200 updates/s: CPU, % of a core",
+    "200 updates/s: memory, MiB",
+    DATABASE["single-row writes, 16 clients"],
+    DATABASE["write to event at another node, p50, 50 writes/s"],
+    ROUTING["first rows, s"],
+    ROUTING["a third of the hosts fail, s"],
+]
+HEADLINE_PRODUCTS = ["Verdigris", "Consul", "Corrosion"]
 
 
 def accuracy(reports: list[Report]) -> dict[str, Comparison]:
@@ -105,13 +108,18 @@ def database(report: Report) -> list[Comparison]:
 
 
 def headline(rows: list[Comparison]) -> list[Comparison]:
+    def narrowed(row: Comparison) -> Comparison:
+        rounds = {name: row.rounds[name] for name in HEADLINE_PRODUCTS if name in row.rounds}
+        return replace(row, rounds=rounds)
+
     by_title = {row.title: row for row in rows}
-    return [by_title[title] for title in HEADLINE]
+    return [narrowed(by_title[title]) for title in HEADLINE]
 
 
 def label(product: dict[str, str]) -> str:
+    """Corrosion's version does not identify a build, so the method names its commit."""
     name = product["name"].replace("corrosion", "Corrosion")
-    return name if name == "Verdigris" else f"{name} {product['version']}"
+    return name if name in ("Verdigris", "Corrosion") else f"{name} {product['version']}"
 
 
 def routing(report: Report) -> list[Comparison]:
@@ -134,14 +142,46 @@ def routing_by_view(report: Report) -> str:
     )
 
 
-def sizing_table(reports: list[Report]) -> str:
+def settled(report: Report) -> list[Comparison]:
+    """Returns each cost under each load: when settled, and in Verdigris's first window."""
+    rows = []
+    for load in LOADS:
+        results = [each for each in report["results"] if each["load"] == load]
+        for key, (title, factor) in COSTS.items() if results else ():
+            if load == "idle" and key == "disk_kb_per_second":
+                continue
+            rounds = {}
+            for result in results:
+                values = [window[key] * factor for window in result["windows"]]
+                if any(values):  # Plain SQLite has no process of its own, and thus no memory.
+                    last = values[-report["settled_windows"] :]
+                    # The kernel evicts unused pages at any time, so a late sample can be too low.
+                    rounds[result["product"]] = [max(values)] if key == "resident_mib" else last
+                if result["product"] == "Verdigris":
+                    rounds[FIRST_MINUTE] = values[:1]
+            setting = "Idle" if load == "idle" else LOADS[load]
+            references = frozenset([FIRST_MINUTE, SQLITE])
+            rows.append(Comparison(f"{setting}: {title}", rounds, references=references))
+    return rows
+
+
+def traffic_table(reports: list[Report]) -> str:
     settings = defaultdict(list)
     for report in reports:
         for sample in report["results"]:
             if sample["product"] == "Verdigris":
-                settings[f"{sample['members']} members, {LOADS[sample['load']]}"].append(sample)
-    rows = []
-    for setting, samples in settings.items():
-        costs = ([each[key] * factor for each in samples] for key, (_, factor) in COSTS.items())
-        rows.append([setting, *map(summary, costs)])
-    return table(["Cluster", *(title for title, _ in COSTS.values())], rows)
+                key = LOADS[sample["load"]], str(sample["members"])
+                settings[key].append(sample["traffic_kb_per_second"])
+    rows = ([*key, summary(values)] for key, values in settings.items())
+    return table(["Load", "Members", "Traffic of a node, kB/s"], rows)
+
+
+def young_node_in_large_cluster(report: Report) -> str:
+    samples = [each for each in report["results"] if each["product"] == "Verdigris"]
+    cpu, memory, disk = (
+        summary([each[key] * factor for each in samples]) for key, (_, factor) in COSTS.items()
+    )
+    return (
+        f" In its first minutes, the node among {samples[0]['members']} members used"
+        f" {cpu} % of a core and {memory} MiB, and wrote {disk} GB per day to disk."
+    )

@@ -10,15 +10,20 @@ NOISE = 1.2
 
 @dataclass(frozen=True)
 class Comparison:
-    """One workload, with each product's value in each round."""
+    """One workload, with each product's value in each round.
+
+    The columns in `references` are shown for orientation, and cannot win.
+    """
 
     title: str
     rounds: dict[str, list[float]]
     is_higher_better: bool = False
+    references: frozenset[str] = frozenset()
 
     def winner(self) -> str | None:
         """Returns the product that leads the next by more than the noise, and in every round."""
-        ranked = sorted(self.rounds, key=lambda name: median(self.rounds[name]))
+        products = [name for name in self.rounds if name not in self.references]
+        ranked = sorted(products, key=lambda name: median(self.rounds[name]))
         if len(ranked) < 2:
             return None
         lower, higher = ranked[-2:] if self.is_higher_better else ranked[:2]
