@@ -12,7 +12,7 @@ from discovery.differential.compare import compare
 from discovery.differential.known import Known
 from discovery.support.cluster import Agent, Cluster, ConsulAgent
 from harness.launchers import REPOSITORY
-from harness.waiting import await_equal
+from harness.waiting import await_equal, await_true
 from harness.web import Backend, Response, request
 from harness.workspaces import workspace
 
@@ -31,6 +31,11 @@ def populate(agent: Agent) -> None:
     for key in ("app/a", "app/b/c", "app/b/d"):
         agent.write(f"kv/{key}", b"value")
     await_equal(lambda: len(agent.get("health/checks/web").json()), 2)
+    # Consul's leader registers a member without these. The agent adds them when it next syncs.
+    await_true(
+        "the node's tagged addresses",
+        lambda: agent.get(f"catalog/node/{agent.name}").json()["Node"]["TaggedAddresses"],
+    )
 
 
 def send(agent: Agent, case: Case) -> list[Response]:
