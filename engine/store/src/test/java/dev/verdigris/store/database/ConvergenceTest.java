@@ -41,12 +41,16 @@ class ConvergenceTest {
   private static final String TRIMMED =
       "CREATE TABLE r(x INTEGER NOT NULL, "
           + "y TEXT COLLATE RTRIM NOT NULL, PRIMARY KEY (x, y)) WITHOUT ROWID";
+  private static final Map<String, SqlValue> T_DEFAULTS =
+      Map.of("a", SqlValue.NULL, "b", SqlValue.of("q"), "c", SqlValue.of(7));
+  private static final long MOVES_AN_INCOMPLETE_ROW = 1406127410;
 
   private final ModelReplica model = new ModelReplica();
   private final List<Replica> replicas = new ArrayList<>();
 
   static List<Long> seeds() {
-    return LongStream.range(0, Long.getLong("verdigris.store.seeds", 12)).boxed().toList();
+    LongStream first = LongStream.range(0, Long.getLong("verdigris.store.seeds", 12));
+    return LongStream.concat(first, LongStream.of(MOVES_AN_INCOMPLETE_ROW)).boxed().toList();
   }
 
   @ParameterizedTest
@@ -221,14 +225,9 @@ class ConvergenceTest {
           .as("digests, seed %d", seed)
           .isEqualTo(replicas.getFirst().digest());
     }
-    assertThat(
-            rows(
-                replicas.getFirst(),
-                "t",
-                List.of("id"),
-                Map.of("a", SqlValue.NULL, "b", SqlValue.of("q"), "c", SqlValue.of(7))))
+    assertThat(rows(replicas.getFirst(), "t", List.of("id"), T_DEFAULTS))
         .as("rows of t, seed %d", seed)
-        .isEqualTo(withDefaults(model.table("t")));
+        .isEqualTo(withDefaults(model.table("t"), T_DEFAULTS));
     assertThat(
             rows(
                 replicas.getFirst(),
@@ -236,7 +235,7 @@ class ConvergenceTest {
                 List.of("lower(name)"),
                 Map.of("name", SqlValue.NULL, "a", SqlValue.NULL)))
         .as("rows of n, seed %d", seed)
-        .isEqualTo(model.table("n"));
+        .isEqualTo(withDefaults(model.table("n"), Map.of("a", SqlValue.NULL)));
     assertThat(rows(replicas.getFirst(), "r", List.of("x", "rtrim(y)"), Map.of("y", SqlValue.NULL)))
         .as("rows of r, seed %d", seed)
         .isEqualTo(model.table("r"));
@@ -245,15 +244,11 @@ class ConvergenceTest {
         .isEqualTo(model.table("k").keySet());
   }
 
+  /// A cell that nobody has written shows its default. Any table can have one, because a replica
+  /// may change the key of a row of which it has received only some cells.
   private static Map<PackedKey, Map<String, SqlValue>> withDefaults(
-      Map<PackedKey, Map<String, SqlValue>> rows) {
-    rows.values()
-        .forEach(
-            row -> {
-              row.putIfAbsent("a", SqlValue.NULL);
-              row.putIfAbsent("b", SqlValue.of("q"));
-              row.putIfAbsent("c", SqlValue.of(7));
-            });
+      Map<PackedKey, Map<String, SqlValue>> rows, Map<String, SqlValue> defaults) {
+    rows.values().forEach(row -> defaults.forEach(row::putIfAbsent));
     return rows;
   }
 

@@ -41,10 +41,26 @@ class UniqueConvergenceTest {
           "CREATE TABLE seat(id INTEGER PRIMARY KEY, guest TEXT UNIQUE ON CONFLICT REPLACE, "
               + "place INTEGER NOT NULL UNIQUE ON CONFLICT IGNORE)");
 
+  /// `REPLACE` resolves every conflict. `IGNORE` deletes a row only if one insert has written all
+  /// of it, and otherwise leaves it listed.
+  private static final String RESOLVABLE_CONFLICTS =
+      """
+      SELECT * FROM verdigris_conflicts c
+      WHERE table_name = 'seat' AND (columns = 'guest' OR (
+        SELECT count(DISTINCT hex(site_id) || db_version) = 1
+          AND max(iif(cid = '-1', 1, col_version)) = 1
+        FROM crsql_changes WHERE "table" = 'seat' AND pk = c.pk))
+      """;
+
+  private static final long MERGES_TWO_INSERTS_INTO_A_DUPLICATE = 1844730012;
+
   private final List<Replica> replicas = new ArrayList<>();
 
   static List<Long> seeds() {
-    return LongStream.range(0, Long.getLong("verdigris.store.seeds", 20)).boxed().toList();
+    LongStream first = LongStream.range(0, Long.getLong("verdigris.store.seeds", 20));
+    return LongStream.concat(first, LongStream.of(MERGES_TWO_INSERTS_INTO_A_DUPLICATE))
+        .boxed()
+        .toList();
   }
 
   @ParameterizedTest
@@ -186,8 +202,8 @@ class UniqueConvergenceTest {
             "SELECT * FROM verdigris_conflicts")) {
       assertThat(rows(replica, query)).as("%s, seed %d", query, seed).isEqualTo(rows(first, query));
     }
-    assertThat(rows(replica, "SELECT * FROM verdigris_conflicts WHERE table_name = 'seat'"))
-        .as("ON CONFLICT resolves all conflicts in seat, seed %d", seed)
+    assertThat(rows(replica, RESOLVABLE_CONFLICTS))
+        .as("conflicts that ON CONFLICT must resolve, seed %d", seed)
         .isEmpty();
     assertThat(Checker.check(replica.connection(), CheckProgress.NONE).findings())
         .as("check, seed %d", seed)
