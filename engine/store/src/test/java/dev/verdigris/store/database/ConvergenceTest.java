@@ -244,7 +244,7 @@ class ConvergenceTest {
         .isEqualTo(model.table("k").keySet());
   }
 
-  /// A cell that nobody has written shows its default. Any table can have one, because a replica
+  /// A cell that no node has written shows its default. Any table can have one, because a replica
   /// may change the key of a row of which it has received only some cells.
   private static Map<PackedKey, Map<String, SqlValue>> withDefaults(
       Map<PackedKey, Map<String, SqlValue>> rows, Map<String, SqlValue> defaults) {
