@@ -134,6 +134,8 @@ def check_deleting(cluster: Cluster, host: Host) -> None:
     host.run(*delete)
     assert host.column("SELECT id FROM machines WHERE host = 'c'") == ["c1"]
 
+    # Failed port tests make a host `down` while its agent is still only suspected.
+    await_equal(partial(agent_state, host, "c"), "down")
     host.run(*remove)
     host.run(*delete)
     cluster.await_column("SELECT id FROM machines ORDER BY id", ["a1", "b1", "b2"])
@@ -164,6 +166,11 @@ class Router(Process):
         headers = {"Host": f"{app}.example.com"}
         responses = [request(self._port, "GET", "/", headers=headers) for _ in range(60)]
         return {each.text if each.status == 200 else str(each.status) for each in responses}
+
+
+def agent_state(host: Host, name: str) -> str:
+    members = json.loads(host.run("members", "--json"))
+    return next(str(member["agent"]) for member in members if member["name"] == name)
 
 
 def add_schema(host: Host) -> None:
