@@ -26,7 +26,14 @@ final class ConstraintParser {
   /// Parses the constraints that follow a column's type.
   List<Constraint> columnConstraints() {
     var constraints = new ArrayList<Constraint>();
+    boolean isGenerated = false;
     for (Constraint next = columnConstraint(); next != null; next = columnConstraint()) {
+      if (next instanceof Constraint.Generated) {
+        if (isGenerated) {
+          tokens.deferError("a column can have only one generation clause", next.span().start());
+        }
+        isGenerated = true;
+      }
       constraints.add(next);
     }
     return constraints;

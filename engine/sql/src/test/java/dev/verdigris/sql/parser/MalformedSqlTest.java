@@ -121,4 +121,15 @@ class MalformedSqlTest {
     assertThat(differences).isEmpty();
     assertThat(rejections).isGreaterThan(500);
   }
+
+  @Test
+  void columnWithTwoGenerationClausesIsRejectedAsInSqlite() {
+    String sql = "CREATE TABLE twice (a, b AS (a) VIRTUAL NOT NULL AS (a + 1))";
+    try (Connection connection = Bytecode.openWithTables()) {
+      assertThat(sqliteError(connection, sql)).isNotNull();
+    }
+    assertThat(parserError(sql))
+        .isEqualTo("a column can have only one generation clause at " + sql.lastIndexOf("AS"));
+    assertThat(parserError("CREATE TABLE once (a, b AS (a), c AS (a + 1))")).isNull();
+  }
 }
