@@ -96,3 +96,10 @@ def test_settled_figures_are_the_last_windows_and_only_products_compete() -> Non
         "|  | Verdigris | Its first minute | Corrosion | plain SQLite |",
         "| 20 updates/s: CPU, % of a core | **3.5 (3 to 4)** | 16 | 7.5 (7 to 8) | 1 |",
     ]
+
+
+def test_settled_node_in_a_large_cluster_is_named_by_its_size() -> None:
+    windows = [dict.fromkeys(selection.COSTS, 1)]
+    result = {"product": "Verdigris", "members": 800, "load": "rows=200", "windows": windows}
+    cpu, _, _ = selection.settled({"settled_windows": 1, "results": [result]})
+    assert cpu.title == "800 members: CPU, % of a core"

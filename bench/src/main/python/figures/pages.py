@@ -17,11 +17,12 @@ def render(stored: dict[str, Report]) -> dict[Path, str]:
     """Returns the text that each page and chart must have."""
     faults = latest_release([each for each in stored.values() if each["bench"] == "accuracy"])
     receivers = [each for each in stored.values() if each["bench"] == "receiver"]
+    long_runs = [each for each in stored.values() if each["bench"] == "settled"]
     accuracy = selection.accuracy(faults)
     discovery = selection.discovery(stored["discovery"])
     peers = selection.database(stored["peers"])
     corrosion = selection.database(stored["corrosion"])
-    settled = selection.settled(stored["settled"])
+    settled = [row for report in long_runs for row in selection.settled(report)]
     routing = selection.routing(stored["routing"])
     headline = [
         replace(accuracy["total"], title="Wrong DNS answers under faults, instance-seconds"),
@@ -35,10 +36,8 @@ def render(stored: dict[str, Report]) -> dict[Path, str]:
         + origin(faults)
         + f" Runs: {len(faults)}.",
         "discovery": comparison_table(discovery) + origin([stored["discovery"]]),
-        "sizing": comparison_table(settled, missing="") + origin([stored["settled"]]),
-        "traffic": selection.traffic_table(receivers)
-        + origin(receivers)
-        + selection.young_node_in_large_cluster(stored["receiver-800"]),
+        "sizing": comparison_table(settled, missing="") + origin(long_runs),
+        "traffic": selection.traffic_table(receivers) + origin(receivers),
         "peers": comparison_table(peers) + origin([stored["peers"]]),
         "corrosion": comparison_table(corrosion) + origin([stored["corrosion"]]),
         "routing": comparison_table(routing, f"{stored['routing']['machines']:,} machines")

@@ -17,6 +17,7 @@ ACCURACY = "accuracy --testbeds 3"
 # The arguments of `bench/run` for each run.
 ARGUMENTS = {
     "settled": "settled",
+    "settled-800": "settled --members 800 --loads rows=200+status=20",
     "discovery": "discovery --only cold,dns,health-3",
     "receiver": "receiver --members 3 --loads idle,rows=20,rows=200",
     "receiver-800": "receiver --members 800 --loads rows=200+status=20",

@@ -48,6 +48,7 @@ COSTS = {
 }
 FIRST_MINUTE = "Its first minute"
 SQLITE = "plain SQLite"
+SMALL_CLUSTER = 5
 
 # The README's rows: against each product, some that Verdigris wins and some that it loses.
 HEADLINE = [
@@ -159,10 +160,17 @@ def settled(report: Report) -> list[Comparison]:
                     rounds[result["product"]] = [max(values)] if key == "resident_mib" else last
                 if result["product"] == "Verdigris":
                     rounds[FIRST_MINUTE] = values[:1]
-            setting = "Idle" if load == "idle" else LOADS[load]
             references = frozenset([FIRST_MINUTE, SQLITE])
-            rows.append(Comparison(f"{setting}: {title}", rounds, references=references))
+            row_title = f"{setting(results[0])}: {title}"
+            rows.append(Comparison(row_title, rounds, references=references))
     return rows
+
+
+def setting(result: Report) -> str:
+    """The page states the size of the small clusters, and the load of the large one."""
+    if result["members"] > SMALL_CLUSTER:
+        return f"{result['members']} members"
+    return "Idle" if result["load"] == "idle" else LOADS[result["load"]]
 
 
 def traffic_table(reports: list[Report]) -> str:
@@ -174,14 +182,3 @@ def traffic_table(reports: list[Report]) -> str:
                 settings[key].append(sample["traffic_kb_per_second"])
     rows = ([*key, summary(values)] for key, values in settings.items())
     return table(["Load", "Members", "Traffic of a node, kB/s"], rows)
-
-
-def young_node_in_large_cluster(report: Report) -> str:
-    samples = [each for each in report["results"] if each["product"] == "Verdigris"]
-    cpu, memory, disk = (
-        summary([each[key] * factor for each in samples]) for key, (_, factor) in COSTS.items()
-    )
-    return (
-        f" In its first minutes, the node among {samples[0]['members']} members used"
-        f" {cpu} % of a core and {memory} MiB, and wrote {disk} GB per day to disk."
-    )
