@@ -21,6 +21,7 @@ import dev.verdigris.crr.merge.MergeRetryPolicy;
 import dev.verdigris.crr.merge.MergedRows;
 import dev.verdigris.crr.merge.Merger;
 import dev.verdigris.crr.merge.RemoteWrites;
+import dev.verdigris.crr.merge.TableDrops;
 import dev.verdigris.crr.merge.TableRows;
 import dev.verdigris.crr.merge.UnknownSchemaRegistry;
 import dev.verdigris.crr.reap.GcMarkUpdater;
@@ -32,6 +33,7 @@ import dev.verdigris.crr.references.References;
 import dev.verdigris.crr.tables.BookkeepingViews;
 import dev.verdigris.crr.tables.DatabaseFormat;
 import dev.verdigris.crr.tables.EngineSql;
+import dev.verdigris.crr.tables.Keys;
 import dev.verdigris.crr.tables.Layout;
 import dev.verdigris.crr.tables.MemberTable;
 import dev.verdigris.crr.tables.Names;
@@ -63,6 +65,7 @@ import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.Epoch;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.Seq;
+import dev.verdigris.model.SqlValue;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.protocol.PersistedMember;
 import dev.verdigris.protocol.TombstoneGcState;
@@ -482,16 +485,29 @@ public final class Engine implements AutoCloseable {
     return capture.hasUnchangedRow();
   }
 
-  /// Removes from the local version all rows of a table that its transaction has both created and
-  /// dropped, so that no tombstones are sent. Does nothing unless the table is absent. Call it after
-  /// the last statement.
+  /// Removes from the local version a table that its transaction has both created and dropped, so
+  /// that no tombstones are sent for its rows or its definition. Does nothing unless the transaction
+  /// has deleted all its rows of the cluster schema. Call it after the last statement.
   public void omitDroppedTable(int id) {
     ReplicatedTable table = tables.findById(id);
-    if (table != null && !table.isPresent()) {
-      capture.omitTable(id);
-      sql.connection().exec("DELETE FROM " + Names.quoted(table.clock()));
-      sql.connection().exec("DELETE FROM __vg_attic WHERE tbl = " + id);
+    ReplicatedTable schema = tables.find(TableDrops.SCHEMA_TABLE);
+    if (table == null || table.isPresent() || schema == null) {
+      return;
     }
+    String definitionIn = " FROM %s WHERE tbl = ?1";
+    if (sql.query("SELECT 1" + definitionIn.formatted(schema.name()), table.identity()).exist()) {
+      return;
+    }
+    SqlValue identity = SqlValue.of(table.identity());
+    capture.omit(
+        (rowTable, key) ->
+            rowTable == id
+                || rowTable == schema.id() && Keys.values(key).getFirst().equals(identity));
+    sql.connection().exec("DELETE FROM " + Names.quoted(table.clock()));
+    sql.connection().exec("DELETE FROM __vg_attic WHERE tbl = " + id);
+    sql.get("DELETE" + definitionIn.formatted(Names.quoted(schema.clock())))
+        .bindText(1, table.identity())
+        .run();
   }
 
   /// Returns whether any replicated row was modified.

@@ -3,8 +3,10 @@ package dev.verdigris.schema;
 import dev.verdigris.schema.SchemaElement.Kind;
 import dev.verdigris.sql.CreateTable;
 import dev.verdigris.sql.MalformedSqlException;
+import dev.verdigris.sql.Name;
 import dev.verdigris.sql.parser.Sql;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -13,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -65,6 +68,21 @@ final class ClusterNames {
           && retired.isEmpty()
           && elements.keySet().stream()
               .allMatch(id -> new Namespace.Entry(id.name(), null, true, false).isPlain());
+    }
+
+    /// Returns the identities of the columns. Of those with one name, its likely last holder is first.
+    private List<String> columnsLatestFirst() {
+      return elements.values().stream()
+          .map(Row::element)
+          .filter(element -> element.kind() == Kind.COLUMN)
+          .sorted(
+              Comparator.comparing((SchemaElement column) -> !retired.contains(column.id()))
+                  .thenComparing(column -> renames.containsKey(column.id()))
+                  .thenComparingInt(column -> column.name().length())
+                  .thenComparing(SchemaElement::name)
+                  .reversed())
+          .map(SchemaElement::name)
+          .toList();
     }
 
     private Set<SchemaElement.Id> ids() {
@@ -203,6 +221,31 @@ final class ClusterNames {
         named.kind() == Kind.COLUMN ? own.identityFor(named.name()) : named.name(),
         named.position(),
         rewriter.rewrite(named.kind(), named.definition()));
+  }
+
+  /// Pairs the columns of a dropped table with the live ones of another: by their latest names, and
+  /// otherwise by identity.
+  ///
+  /// @return the identity in the other table, by the identity in the dropped one
+  Map<String, String> matchColumns(String dropped, String other) {
+    Namespace from = columns(dropped);
+    Namespace to = columns(other);
+    List<String> sources = rows(dropped).columnsLatestFirst();
+    List<String> targets = rows(other).columnsLatestFirst().stream().filter(to::isLive).toList();
+    List<BiPredicate<String, String>> criteria =
+        List.of(
+            (source, target) -> Name.of(from.requestedName(source)).is(to.nameOf(target)),
+            String::equals);
+    var pairs = new TreeMap<String, String>();
+    for (BiPredicate<String, String> isSame : criteria) {
+      for (String source : sources) {
+        targets.stream()
+            .filter(target -> isSame.test(source, target) && !pairs.containsValue(target))
+            .findFirst()
+            .ifPresent(target -> pairs.putIfAbsent(source, target));
+      }
+    }
+    return pairs;
   }
 
   /// Describes the names that a table and its columns did not get because of concurrent DDL.

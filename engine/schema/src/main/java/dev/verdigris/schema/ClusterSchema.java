@@ -3,6 +3,7 @@ package dev.verdigris.schema;
 import static dev.verdigris.schema.TableMaterializer.ORIGIN;
 
 import dev.verdigris.crr.Engine;
+import dev.verdigris.crr.tables.DropMarks;
 import dev.verdigris.crr.tables.RowKey;
 import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.sql.Name;
@@ -40,6 +41,7 @@ public final class ClusterSchema {
   private final Predicate<String> isFileDefined;
   private final TableMaterializer materializer;
   private final DdlExecutor executor;
+  private final SplitTables splitTables;
 
   /// Creates an instance for one statement or reconciliation.
   ///
@@ -51,14 +53,27 @@ public final class ClusterSchema {
     this.isFileDefined = isFileDefined;
     this.materializer = new TableMaterializer(engine, schemaTable, isFileDefined);
     this.executor = new DdlExecutor(engine, schemaTable, isFileDefined, materializer);
+    this.splitTables = new SplitTables(engine, schemaTable, isFileDefined, materializer);
   }
 
-  /// Returns whether a merge has changed the cluster schema.
+  /// Returns whether a merge has changed the cluster schema, or has written to a dropped table, whose
+  /// rows may belong to [another identity][SplitTables].
   ///
   /// @param touched the names of the tables that the merge changed
-  public static boolean isTouched(Tables tables, Collection<String> touched) {
+  public static boolean isTouched(Engine engine, Collection<String> touched) {
+    Tables tables = engine.tables();
     return ClusterTable.isKnown(tables)
-        && (!ClusterTable.isPresent(tables) || touched.contains(ClusterTable.NAME));
+        && (!ClusterTable.isPresent(tables)
+            || touched.contains(ClusterTable.NAME)
+            || touched.stream().anyMatch(table -> isDropped(engine, table)));
+  }
+
+  private static boolean isDropped(Engine engine, String name) {
+    Tables tables = engine.tables();
+    return tables.find(name) == null
+        && new DropMarks(engine.sql(), tables)
+            .tables()
+            .contains(tables.identities().tables().identityOf(name));
   }
 
   /// Records the writes that the drops among some merged rows discard. Call it before [#reconcile].
@@ -76,6 +91,9 @@ public final class ClusterSchema {
   public SchemaChange.Outcome reconcile(boolean filesChanged) {
     if (!ClusterTable.isKnown(engine.tables())) {
       return SchemaChange.Outcome.of(List.of(), List.of());
+    }
+    if (ClusterTable.isPresent(engine.tables())) {
+      splitTables.uniteDefinitions();
     }
     var triggers = new UserTriggers(engine);
     triggers.recordWorking();
@@ -147,6 +165,7 @@ public final class ClusterSchema {
     }
     materializer.failures().keySet().retainAll(pending);
     reportFileMismatches(elements);
+    changed.addAll(splitTables.moveRows(elements));
     if (isNew || !changed.isEmpty()) {
       engine.alterations().finish();
     }
@@ -392,6 +411,13 @@ public final class ClusterSchema {
     }
     engine.release(ORIGIN);
     return converted;
+  }
+
+  /// Returns the identities of which this node has received any part of a definition.
+  public static Set<String> knownIdentities(Engine engine) {
+    return ClusterTable.isPresent(engine.tables())
+        ? new ClusterTable(engine).identities()
+        : Set.of();
   }
 
   /// Returns whether a table that has been dropped had this name.

@@ -3,6 +3,7 @@ package dev.verdigris.schema;
 import dev.verdigris.crr.Engine;
 import dev.verdigris.crr.merge.TableDrops;
 import dev.verdigris.crr.tables.EngineSql;
+import dev.verdigris.crr.tables.Identities;
 import dev.verdigris.crr.tables.Keys;
 import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.crr.tables.RowKey;
@@ -15,6 +16,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -64,6 +66,9 @@ final class ClusterTable {
 
   /// Like [#AFTER_DROP], for a rename. The row holds the new name.
   private static final String AFTER_RENAME = " AFTER RENAME ";
+
+  /// The name in a row of [#AFTER_RENAME] that declares its two identities to be [one table][#link].
+  private static final String SAME_TABLE = "same table";
 
   /// The number of former holders of a name that a statement restates. A node that misses the drop
   /// of an earlier one shows both until that drop arrives.
@@ -227,9 +232,78 @@ final class ClusterTable {
     SchemaElement row = stored.row();
     write(row.withDefinition(null), elements);
     if (row.kind() != SchemaElement.Kind.INDEX) {
-      writeAttribute(row.table(), row.id(), RETIRED, "");
+      String mark =
+          row.kind() == SchemaElement.Kind.TABLE
+              ? lineage(elements).dropOf(row.table()).mark()
+              : "";
+      writeAttribute(row.table(), row.id(), RETIRED, mark);
       tablesWithIdentity(row.table()).forEach(engine.replacedWrites()::addTable);
     }
+  }
+
+  /// Puts the drop of a table into the local version again. Receivers then know that the version's
+  /// deletions from that table only free space; see [TableDrops].
+  void repeatDrop(String identity) {
+    sql.get(
+            "UPDATE "
+                + NAME
+                + " SET position = ifnull(position, 0) + 1 WHERE tbl = ?1 AND kind = ?2")
+        .bindText(1, identity)
+        .bindText(2, SchemaElement.Kind.TABLE + RETIRED)
+        .run();
+  }
+
+  /// Deletes the rows of a table that the current transaction has created. The transaction must end
+  /// with [Engine#omitDroppedTable].
+  void erase(String identity) {
+    sql.get("DELETE FROM " + NAME + " WHERE tbl = ?1").bindText(1, identity).run();
+    clearApplied(identity);
+  }
+
+  /// Declares that another identity stands for the same table; see [TableLineage].
+  ///
+  /// The row restates a rename of the other identity to its initial name. For every release, that
+  /// uses up the identity's generation, and changes nothing if the identity is live.
+  void link(String identity, String other) {
+    var id = new SchemaElement.Id(SchemaElement.Kind.TABLE, SAME_TABLE);
+    writeAttribute(identity, id, AFTER_RENAME + other, Identities.initialName(other));
+  }
+
+  /// Records that a table has taken the place of a dropped one.
+  void restateDrop(String identity, String dropped, String name) {
+    writeAttribute(identity, SchemaElement.Id.TABLE, AFTER_DROP + dropped, name);
+  }
+
+  /// Reads how the identities of tables have succeeded each other.
+  TableLineage lineage(ClusterElements elements) {
+    var relations = new ArrayList<TableLineage.Relation>();
+    var drops = new TreeMap<String, TableLineage.Drop>();
+    Statement rows =
+        sql.get("SELECT tbl, kind, name, definition FROM " + NAME + " WHERE kind GLOB 'TABLE *'");
+    while (rows.step()) {
+      String table = rows.requireText(0);
+      String attribute = rows.requireText(1).substring(SchemaElement.Kind.TABLE.name().length());
+      if (attribute.equals(RETIRED)) {
+        drops.put(table, TableLineage.Drop.withMark(rows.columnText(3)));
+      } else if (attribute.startsWith(AFTER_DROP)) {
+        String other = attribute.substring(AFTER_DROP.length());
+        relations.add(new TableLineage.Relation(table, TableLineage.Kind.AFTER_DROP, other));
+      } else if (attribute.startsWith(AFTER_RENAME)) {
+        TableLineage.Kind kind =
+            rows.requireText(2).equals(SAME_TABLE)
+                ? TableLineage.Kind.SAME_TABLE
+                : TableLineage.Kind.AFTER_RENAME;
+        relations.add(
+            new TableLineage.Relation(table, kind, attribute.substring(AFTER_RENAME.length())));
+      }
+    }
+    rows.reset();
+    return new TableLineage(elements.naming(), relations, drops);
+  }
+
+  /// Returns the identities that have any row, even if their definition has not arrived.
+  Set<String> identities() {
+    return Set.copyOf(sql.query("SELECT DISTINCT tbl FROM " + NAME).texts());
   }
 
   /// Records the values that the drops among some merged rows had not seen.
@@ -285,7 +359,8 @@ final class ClusterTable {
         .run();
   }
 
-  private void write(SchemaElement element, ClusterElements elements) {
+  /// Stores a definition that is given in terms of identities.
+  void write(SchemaElement element, ClusterElements elements) {
     ClusterNames.Row before = elements.naming().rows(element.table()).elements().get(element.id());
     List<String> past = before == null ? List.of() : before.past();
     if (before != null

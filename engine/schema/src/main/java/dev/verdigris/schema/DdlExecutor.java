@@ -153,6 +153,15 @@ final class DdlExecutor {
     engine.alterations().finish();
   }
 
+  /// Removes a table that the transaction has created as a copy of another, without retiring its
+  /// identity. On a node where the same migration has replaced the table, that is the table's identity.
+  void eraseCopy(String copy, String table) {
+    ClusterElements elements = schemaTable.elements();
+    dropTable(copy, false, elements);
+    schemaTable.erase(elements.identity(copy));
+    schemaTable.link(elements.identity(table), elements.identity(copy));
+  }
+
   private void renameTable(
       String table, ParsedSchema.Table after, AlterTable alter, ClusterElements elements) {
     String name = after.name();

@@ -1,13 +1,13 @@
 package dev.verdigris.schema;
 
 import static dev.verdigris.crr.tables.Names.quoted;
+import static dev.verdigris.schema.InterimDefinition.isGenerated;
 
 import dev.verdigris.crr.Engine;
 import dev.verdigris.crr.tables.ImplicitDefault;
 import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.TableColumns;
 import dev.verdigris.sql.ColumnDefinition;
-import dev.verdigris.sql.Constraint;
 import dev.verdigris.sql.CreateTable;
 import dev.verdigris.sql.Name;
 import dev.verdigris.sql.parser.Sql;
@@ -22,7 +22,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Replaces a table with its copy by changing the table itself, so that it keeps its identity and
-/// its clocks. The table gets the copy's definition and rows, and the copy is dropped. For peers,
+/// its clocks. The table gets the copy's definition and rows, and the copy is erased. For peers,
 /// this is an `ALTER TABLE` with some ordinary writes.
 final class TableRebuild {
   private final Engine engine;
@@ -145,10 +145,11 @@ final class TableRebuild {
 
     // The old rows need not fit the new constraints, nor the new rows the old ones.
     var rows = new CopiedRows(engine, table, replacement.name());
-    executor.beginRedefinition(after, withoutConstraints(after));
+    var interim = new InterimDefinition(after, TableColumns.of(engine.sql(), replacement.name()));
+    executor.beginRedefinition(after, interim.sql());
     rows.writeDifferences();
 
-    execute("DROP TABLE %s", replacement.name()); // frees the names of its indexes
+    executor.eraseCopy(replacement.name(), table); // frees the names of its indexes
     executor.finishRedefinition(after);
     if (!name.equals(table)) {
       execute("ALTER TABLE %s RENAME TO %s", table, name);
@@ -214,37 +215,8 @@ final class TableRebuild {
     return columns;
   }
 
-  /// Returns a definition with the same keys, affinities and implicit defaults, which accepts any row.
-  private String withoutConstraints(ParsedSchema.Table table) {
-    TableColumns stored = TableColumns.of(engine.sql(), replacement.name());
-    var parts = new ArrayList<String>();
-    for (ColumnDefinition column : parse(table).columns()) {
-      String name = column.name().text();
-      if (!isGenerated(column)) {
-        String type =
-            switch (stored.affinity(name)) {
-              case NONE -> "BLOB";
-              case TEXT -> "TEXT";
-              case NUMERIC -> "NUMERIC";
-              case REAL -> "REAL";
-            };
-        String rest =
-            hasCells(column)
-                ? "DEFAULT (" + ImplicitDefault.of(column).value() + ")"
-                : "COLLATE " + table.keyCollations().get(name);
-        parts.add(quoted(name) + " " + type + " " + rest);
-      }
-    }
-    return "CREATE TABLE %s(%s, PRIMARY KEY (%s)) WITHOUT ROWID"
-        .formatted(quoted(table.name()), String.join(", ", parts), Names.quotedList(table.keys()));
-  }
-
   private boolean hasCells(ColumnDefinition column) {
     return !isGenerated(column) && !replacement.keys().contains(column.name().text());
-  }
-
-  private static boolean isGenerated(ColumnDefinition column) {
-    return column.constraints().stream().anyMatch(Constraint.Generated.class::isInstance);
   }
 
   private static boolean hasMarker(ColumnDefinition column) {

@@ -12,6 +12,7 @@ import dev.verdigris.crr.tables.TouchedRows;
 import dev.verdigris.memory.MemoryAccount;
 import dev.verdigris.memory.MemoryPlan;
 import dev.verdigris.memory.MemoryUse;
+import dev.verdigris.model.PackedKey;
 import dev.verdigris.sqlite.Arguments;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.FunctionFlag;
@@ -21,6 +22,7 @@ import dev.verdigris.wire.WireFormat;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// Implements the SQL functions that the triggers of replicated tables call during a local
@@ -207,11 +209,12 @@ public final class Capture {
     }
   }
 
-  /// Forgets the modified rows of a table. No statement and no rollback to a savepoint may follow.
-  public void omitTable(int table) {
+  /// Forgets the modified rows whose table and key match. No statement and no rollback to a savepoint
+  /// may follow.
+  public void omit(BiPredicate<Integer, PackedKey> isOmitted) {
     finishClocks();
     reinsertions.begin(); // it refers to rows by their positions
-    touched.removeTable(table);
+    touched.removeIf(isOmitted);
   }
 
   public TouchedRows touched() {

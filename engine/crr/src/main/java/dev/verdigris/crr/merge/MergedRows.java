@@ -54,6 +54,11 @@ public final class MergedRows {
     }
   }
 
+  /// Notes that the current version writes to a table that the local schema lacks.
+  void addAbsent(ReplicatedTable table) {
+    tableNames.add(table.name());
+  }
+
   /// Accepts the current version, which has been merged and written to the log.
   void keepVersion(long site, long version) {
     versions.add(new SiteVersion(site, version));
@@ -99,8 +104,8 @@ public final class MergedRows {
     return count;
   }
 
-  /// Returns the names of the rows' tables. It may include tables written only by a version that
-  /// was rolled back.
+  /// Returns the names of the rows' tables, and of the absent tables that were written. It may include
+  /// tables written only by a version that was rolled back.
   public Set<String> tables() {
     return tableNames;
   }

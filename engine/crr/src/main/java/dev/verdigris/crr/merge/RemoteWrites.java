@@ -237,6 +237,8 @@ public final class RemoteWrites {
             logRow(table, row, entries);
             if (table.isPresent()) {
               touched.add(table, row.getFirst().key());
+            } else {
+              touched.addAbsent(table);
             }
           });
     }

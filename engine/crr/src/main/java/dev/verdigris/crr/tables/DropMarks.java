@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// Reads the rows with which `engine/schema` records that DDL has dropped a table or column for good.
 /// It uses their clocks, which also exist on a node that does not apply the cluster's schema.
 public final class DropMarks {
+  private static final String TABLE_KIND = "TABLE DROPPED";
   private static final String COLUMN_KIND = "COLUMN DROPPED";
 
   private final EngineSql sql;
@@ -22,7 +23,23 @@ public final class DropMarks {
 
   /// Returns the identities of the dropped tables.
   public Set<String> tables() {
-    return Set.copyOf(select("SELECT %2$s FROM %1$s WHERE %3$s = ?1", "TABLE DROPPED"));
+    return Set.copyOf(select("SELECT %2$s FROM %1$s WHERE %3$s = ?1", TABLE_KIND));
+  }
+
+  /// Returns whether a table has rows that no node has deleted. Those of a dropped table are in
+  /// shadow storage.
+  public boolean hasLiveRows(ReplicatedTable table) {
+    return sql.query(new TableSql(table).selectLiveClocks()).exist();
+  }
+
+  /// Returns whether a table has a tombstone from the version that dropped it.
+  public boolean hasRowsDeletedByDrop(ReplicatedTable table) {
+    List<SqlValue> key =
+        List.of(SqlValue.of(table.identity()), SqlValue.of(TABLE_KIND), SqlValue.of(""));
+    ClockRow drop = schema == null ? null : ClockRow.find(sql, schema, PackedKey.pack(key));
+    return drop != null
+        && sql.query(new TableSql(table).selectTombstonesOfVersion(), drop.site(), drop.version())
+            .exist();
   }
 
   /// Returns the identities of a table's dropped columns, except those that the local schema has.

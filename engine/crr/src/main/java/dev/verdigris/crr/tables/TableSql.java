@@ -147,6 +147,16 @@ public final class TableSql {
     return "SELECT " + keysOf("c") + ", " + selectClockAndRow().substring("SELECT ".length());
   }
 
+  String selectLiveClocks() {
+    return "SELECT 1 FROM %s c WHERE %s & 1".formatted(quoted(table.clock()), CAUSAL_LENGTH);
+  }
+
+  /// The parameters are a site and a version.
+  String selectTombstonesOfVersion() {
+    return "SELECT 1 FROM %s c WHERE NOT %s & 1 AND %s = ?1 AND %s = ?2"
+        .formatted(quoted(table.clock()), CAUSAL_LENGTH, quoted(SITE), quoted(VER));
+  }
+
   /// Selects the live rows with their visible columns, and with some absent ones under their names.
   ///
   /// @param keyNames the names for the key columns of an absent table

@@ -4,6 +4,7 @@ import dev.verdigris.model.PackedKey;
 import java.util.AbstractList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.BiPredicate;
 
 /// The set of rows that a transaction has modified, in order of first modification.
 ///
@@ -125,15 +126,16 @@ public final class TouchedRows {
     }
   }
 
-  /// Removes the rows of one table. The others keep their order, but not their indexes.
-  public void removeTable(int table) {
+  /// Removes the rows whose table and key match. The others keep their order, but not their indexes.
+  public void removeIf(BiPredicate<Integer, PackedKey> isRemoved) {
     int before = count;
     truncate(0);
     int start = 0;
     for (int row = 0; row < before; row++) { // A row is read before its place is overwritten.
       int end = ends[row];
-      if (tables[row] != table) {
-        add(tables[row], Arrays.copyOfRange(keys, start, end), end - start);
+      byte[] key = Arrays.copyOfRange(keys, start, end);
+      if (!isRemoved.test(tables[row], new PackedKey(key))) {
+        add(tables[row], key, key.length);
       }
       start = end;
     }

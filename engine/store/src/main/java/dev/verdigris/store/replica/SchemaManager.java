@@ -79,7 +79,7 @@ public final class SchemaManager {
 
   /// Returns whether changes to these tables require [#applyClusterSchema].
   boolean isClusterSchemaChangedBy(Set<String> changedTables) {
-    return usesClusterSchema && ClusterSchema.isTouched(engine.tables(), changedTables);
+    return usesClusterSchema && ClusterSchema.isTouched(engine, changedTables);
   }
 
   /// Records the writes that the drops among some merged rows discard.

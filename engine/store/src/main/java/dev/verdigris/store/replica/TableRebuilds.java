@@ -2,6 +2,7 @@ package dev.verdigris.store.replica;
 
 import dev.verdigris.crr.Engine;
 import dev.verdigris.crr.tables.ReplicatedTable;
+import dev.verdigris.schema.ClusterSchema;
 import dev.verdigris.schema.ClusterStatement;
 import dev.verdigris.schema.TableCopy;
 import dev.verdigris.sql.AlterTable;
@@ -42,8 +43,11 @@ final class TableRebuilds {
 
   private final Engine engine;
 
-  /// The names of the tables, also absent ones, before the first DDL, by ID. Null until then.
-  private @Nullable Map<Integer, String> earlierTables;
+  /// The identities of which this node had rows or a definition before the first DDL. Null until then.
+  private @Nullable Set<String> earlierTables;
+
+  /// The name that each table had before the transaction last renamed it, by ID.
+  private final Map<Integer, String> formerNames = new HashMap<>();
 
   /// The latest copy of each table, by the table's ID.
   private final Map<Integer, TableCopy> copies = new HashMap<>();
@@ -58,9 +62,9 @@ final class TableRebuilds {
   /// Runs a DDL statement, as part of a rebuild if it completes one.
   void execute(ClusterStatement statement, Executor executor) {
     if (earlierTables == null) {
-      earlierTables = new HashMap<>();
+      earlierTables = new HashSet<>(ClusterSchema.knownIdentities(engine));
       for (ReplicatedTable table : engine.tables().all()) {
-        earlierTables.put(table.id(), table.name());
+        earlierTables.add(table.identity());
       }
     }
     Drop previous = lastDrop;
@@ -85,9 +89,9 @@ final class TableRebuilds {
   private void drop(ClusterStatement statement, ReplicatedTable table, Executor executor) {
     TableCopy copy = copies.get(table.id());
     forgetCopiesOf(table);
-    String earlierName = earlierName(table.id());
-    ReplicatedTable successor = earlierName == null ? null : engine.tables().find(earlierName);
-    if (successor != null && earlierName(successor.id()) == null) {
+    String formerName = formerNames.remove(table.id());
+    ReplicatedTable successor = formerName == null ? null : engine.tables().find(formerName);
+    if (successor != null && successor.id() != table.id() && isNew(successor)) {
       if (copy == null
           || copy.target() != successor.id()
           || !tryRebuild(copy, successor.name(), executor)) {
@@ -121,6 +125,7 @@ final class TableRebuilds {
       executor.execute(previous.statement());
     }
     executor.execute(statement);
+    formerNames.put(table.id(), table.name());
     if (executor.wasDropped(name.text())) {
       executor.warnOfReplacement(name.text());
     }
@@ -138,9 +143,9 @@ final class TableRebuilds {
     copies.values().removeIf(copy -> copy.source() == table.id() || copy.target() == table.id());
   }
 
-  /// Returns null for a table that the transaction has created.
-  private @Nullable String earlierName(int table) {
-    return earlierTables == null ? null : earlierTables.get(table);
+  /// Returns whether the transaction has created a table, and no other node is known to have it.
+  private boolean isNew(ReplicatedTable table) {
+    return earlierTables != null && !earlierTables.contains(table.identity());
   }
 
   /// Must be called, without the authorizer, for each statement that [#execute] does not get.
@@ -148,9 +153,7 @@ final class TableRebuilds {
     if (!sql.regionMatches(true, 0, "SELECT ", 0, "SELECT ".length())) {
       lastDrop = null;
       TableCopy copy = TableCopy.read(engine, sql);
-      if (copy != null
-          && earlierName(copy.source()) != null
-          && earlierName(copy.target()) == null) {
+      if (copy != null && isNew(engine.tables().byId(copy.target()))) {
         copies.put(copy.source(), copy);
       }
     }
@@ -173,7 +176,7 @@ final class TableRebuilds {
     copies.clear();
   }
 
-  /// Keeps the rows of the dropped copies out of the transaction's version. Call it last.
+  /// Keeps the dropped copies out of the transaction's version. Call it last.
   void finish() {
     droppedCopies.forEach(engine::omitDroppedTable);
   }
