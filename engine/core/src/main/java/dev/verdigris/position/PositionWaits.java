@@ -73,8 +73,8 @@ public final class PositionWaits {
         reads.put(id, new ArrayDeque<>(positions));
         advanceRead(id, out);
       }
-      case WaitGoal.Synced _ ->
-          throw new IllegalArgumentException("the sync client tracks this goal");
+      case WaitGoal.Synced _, WaitGoal.HandedOver _ ->
+          throw new IllegalArgumentException("the goal is not a position: " + goal);
       case WaitGoal.Replicated replicated -> {
         var wait = new ReplicaWait(id, replicated);
         writes.put(id, wait);

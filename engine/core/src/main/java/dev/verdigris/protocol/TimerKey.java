@@ -46,6 +46,9 @@ public sealed interface TimerKey {
   /// Repeats the requests of waiting clients.
   record WaitTick() implements TimerKey {}
 
+  /// Repeats the requests of a stopping node.
+  record HandoverTick() implements TimerKey {}
+
   /// Starts the next sync round.
   record SyncRound() implements TimerKey {}
 

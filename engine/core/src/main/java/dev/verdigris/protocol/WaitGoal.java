@@ -16,6 +16,10 @@ public sealed interface WaitGoal {
   /// asks only a few peers, and also ends if they fail.
   record Synced() implements WaitGoal {}
 
+  /// This node is about to stop, and its clients no longer write. The goal is satisfied if the loss of its
+  /// disk would lose no data. The wait ends unsatisfied as soon as waiting longer cannot help.
+  record HandedOver() implements WaitGoal {}
+
   /// Other nodes have stored a position.
   ///
   /// @param replicas their number, or [#ALL_LIVE]

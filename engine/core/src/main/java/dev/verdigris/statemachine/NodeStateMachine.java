@@ -17,6 +17,7 @@ import dev.verdigris.model.Position;
 import dev.verdigris.model.ProvisionalState;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.Timestamp;
+import dev.verdigris.position.Handover;
 import dev.verdigris.position.PositionWaits;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.EpochState;
@@ -40,7 +41,6 @@ import dev.verdigris.swim.MemberView;
 import dev.verdigris.swim.Swim;
 import dev.verdigris.sync.CachedSyncState;
 import dev.verdigris.sync.CatchUpTracker;
-import dev.verdigris.sync.ConfirmedVersions;
 import dev.verdigris.sync.LagTracker;
 import dev.verdigris.sync.LagView;
 import dev.verdigris.sync.PeerLag;
@@ -84,6 +84,7 @@ public final class NodeStateMachine {
   private final Bootstrap bootstrap;
   private final MembershipView membership;
   private final PositionWaits waits;
+  private final Handover handover;
   private final ReachabilityTracker reachability = new ReachabilityTracker();
   private final MemberPersistence memberPersistence;
   private final List<PersistedMember> persistedMembers;
@@ -163,6 +164,7 @@ public final class NodeStateMachine {
             clock);
     membership = new MembershipView(swim, shared.removals(), catchUp);
     waits = new PositionWaits(membership, this.versionVector, provisional, forks);
+    handover = new Handover(membership, syncClient.confirmed(), forks);
     bootstrap = new Bootstrap(this.persistedMembers, random);
     memberPersistence = new MemberPersistence(this.persistedMembers);
   }
@@ -178,6 +180,7 @@ public final class NodeStateMachine {
     lag.start(now);
     forks.start(now);
     catchUp.start(now);
+    handover.start(now);
     swim.start(persistedMembers, now, out);
     runBootstrap(now, out);
     MemberPersistence.startTimer(out);
@@ -217,10 +220,12 @@ public final class NodeStateMachine {
       case Input.Received(Message.Progress progress) -> onProgress(progress, now, out);
       case Input.BeginWait(var id, WaitGoal.Synced _) ->
           syncClient.beginWait(id, swim.peers(), now, out);
+      case Input.BeginWait(var id, WaitGoal.HandedOver _) -> handover.begin(id, now, out);
       case Input.BeginWait(var id, var goal) -> waits.begin(id, goal, out);
       case Input.CancelWait(var id) -> {
         waits.cancel(id, out);
         syncClient.cancelWait(id, out);
+        handover.cancel(id, out);
       }
       case Input.TimerFired(var key) -> onTimer(key, now, out);
       case Input.Committed(var localVersions, var changes) -> {
@@ -279,7 +284,8 @@ public final class NodeStateMachine {
     // Each protocol ends the step by flushing its accumulated output as a batch.
     boolean needsBatch = forks.needsBatch(now) || provisional.needsBatch();
     if (needsBatch || !isMembershipInput(input)) {
-      boolean endsBatches = isLeaving || waits.awaitsApplied() || waits.awaitsReplicas();
+      boolean endsBatches =
+          isLeaving || handover.isWaiting() || waits.awaitsApplied() || waits.awaitsReplicas();
       if (endsBatches) {
         intake.endBatch();
       }
@@ -289,6 +295,7 @@ public final class NodeStateMachine {
     }
     forks.flush(now, out);
     flushSync(now, out);
+    handover.flush(now, out);
     rebroadcastLatestVersion(out);
   }
 
@@ -398,6 +405,11 @@ public final class NodeStateMachine {
       case TimerKey.WaitTick _ -> {
         if (waits.tick(out)) {
           syncClient.scheduleEarlyRound(now, out);
+        }
+      }
+      case TimerKey.HandoverTick _ -> {
+        if (handover.tick(out)) {
+          syncClient.beginRound(swim.peers(), now, out);
         }
       }
       case TimerKey.SyncRound _ ->
@@ -760,9 +772,9 @@ public final class NodeStateMachine {
     return shared.removals().isRemoved(member);
   }
 
-  /// Returns the local versions that peers are known to have. The caller must not modify them.
-  public ConfirmedVersions confirmedVersions() {
-    return syncClient.confirmed();
+  /// Returns the state of the wait for [WaitGoal.HandedOver].
+  public Handover handover() {
+    return handover;
   }
 
   /// Returns whether stored versions may lack their effect until further ones arrive.

@@ -299,7 +299,8 @@ public final class SyncClient {
     }
   }
 
-  private void beginRound(List<Peer> peers, Moment now, Consumer<? super Effect> out) {
+  /// Starts a round now, unless sync is paused.
+  public void beginRound(List<Peer> peers, Moment now, Consumer<? super Effect> out) {
     if (leaving || peers.isEmpty()) {
       return;
     }

@@ -14,6 +14,7 @@ import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.ReplicaConfig;
 import dev.verdigris.store.database.PeerSnapshot;
 import dev.verdigris.store.database.Replica;
+import dev.verdigris.sync.SnapshotPolicy;
 import dev.verdigris.time.HybridClock;
 import dev.verdigris.wire.WireFormat;
 import java.io.IOException;
@@ -30,13 +31,7 @@ import org.jspecify.annotations.Nullable;
 /// snapshot is complete and compatible with this node, the node restarts as a new actor and
 /// [installs it][#install]. Until then, the node serves the data that it has.
 public final class SnapshotReceiver implements AutoCloseable {
-  /// A snapshot is requested only if it is at least this many times as large as the local database,
-  /// because the local data must be copied into it while the node is stopped.
-  private static final int SIZE_RATIO_MIN = 4;
-
-  /// How far a snapshot may exceed its announced size, because the peer continues to write.
-  private static final long GROWTH_BYTES_MAX = 64L << 20;
-
+  private static final SnapshotPolicy POLICY = SnapshotPolicy.DEFAULT;
   private static final System.Logger LOG = System.getLogger(SnapshotReceiver.class.getName());
 
   private final StorageSettings settings;
@@ -68,11 +63,13 @@ public final class SnapshotReceiver implements AutoCloseable {
     if (disabled
         || ready != null
         || !FrameCompressor.isAvailable()
-        || settings.database().toFile().length() > bytes / SIZE_RATIO_MIN) {
+        || !POLICY.isWorthRequesting(bytes, settings.database().toFile().length())) {
       return false;
     }
     try {
-      Optional<String> declineReason = SnapshotWork.run(_ -> reasonToDecline(bytes), () -> {});
+      var facts = new SnapshotFacts(settings.database());
+      Optional<String> declineReason =
+          SnapshotWork.run(_ -> POLICY.reasonToDecline(bytes, facts), () -> {});
       declineReason.ifPresent(
           reason ->
               LOG.log(
@@ -85,19 +82,6 @@ public final class SnapshotReceiver implements AutoCloseable {
     }
   }
 
-  private Optional<String> reasonToDecline(long bytes) {
-    Path database = settings.database();
-    if (!SnapshotSender.hasSpaceFor(2 * bytes, database)) {
-      return Optional.of("there is not enough free disk space");
-    }
-    if (PeerSnapshot.hasMissedDeletions(database)) {
-      return Optional.of("the database lists rows that were removed or kept after a long absence");
-    }
-    return PeerSnapshot.hasLocalObjects(database)
-        ? Optional.of("the database has local-only tables, views or triggers")
-        : Optional.empty();
-  }
-
   /// A snapshot that is being downloaded. Not thread-safe.
   final class Download implements AutoCloseable {
     private final long bytesMax;
@@ -106,7 +90,7 @@ public final class SnapshotReceiver implements AutoCloseable {
     private @Nullable OutputStream file;
 
     Download(long offered) {
-      bytesMax = offered + GROWTH_BYTES_MAX;
+      bytesMax = POLICY.downloadBytesMax(offered);
     }
 
     /// @param compressed the next part as received; may be empty
@@ -211,9 +195,9 @@ public final class SnapshotReceiver implements AutoCloseable {
     Path database = settings.database();
     try (staged;
         DatabaseLock lock = DatabaseLock.acquireForReplacement(database)) {
-      if (PeerSnapshot.hasLocalObjects(database)) {
-        throw new IOException(
-            "a local-only table, view or trigger was created during the download");
+      Optional<String> objection = POLICY.reasonNotToInstall(new SnapshotFacts(database));
+      if (objection.isPresent()) {
+        throw new IOException(objection.get());
       }
       try (Replica replica = Replica.open(ReplicaConfig.file(staged.file(), null), clock)) {
         PeerSnapshot.copyMissingState(replica, database);

@@ -7,10 +7,10 @@ import dev.verdigris.node.storage.SnapshotStagingArea;
 import dev.verdigris.node.transport.FrameCompressor;
 import dev.verdigris.protocol.SyncMessage;
 import dev.verdigris.sqlite.SqliteException;
-import dev.verdigris.store.DiskSpace;
 import dev.verdigris.store.Replication;
 import dev.verdigris.store.StoreException;
 import dev.verdigris.store.database.PeerSnapshot;
+import dev.verdigris.sync.SnapshotPolicy;
 import dev.verdigris.wire.SyncCodec;
 import dev.verdigris.wire.WireFormat;
 import java.io.IOException;
@@ -24,10 +24,6 @@ import java.util.concurrent.Semaphore;
 /// Sends database snapshots to peers that are missing nearly all data. Sends one at a time, and
 /// throttles the transfer while clients are writing. Thread-safe.
 public final class SnapshotSender implements AutoCloseable {
-  /// The minimum snapshot size. A smaller database syncs as quickly incrementally, and the peer
-  /// then needs no restart.
-  public static final long BYTES_MIN = 32L << 20;
-
   /// Small enough to fit in a message even if compression enlarges it.
   private static final int PART_BYTES = WireFormat.SNAPSHOT_PART_BYTES_MAX / 2;
 
@@ -43,26 +39,43 @@ public final class SnapshotSender implements AutoCloseable {
   }
 
   /// Returns the approximate size in bytes of a snapshot taken now, or 0 if none can be offered.
-  long offer() {
-    long fileBytes =
-        database.toFile().length()
-            + database.resolveSibling(database.getFileName() + "-wal").toFile().length();
-    if (fileBytes < BYTES_MIN
-        || transferPermit.availablePermits() == 0
-        || !FrameCompressor.isAvailable()) {
-      return 0;
-    }
+  ///
+  /// @param isAllowed see [ContentGuard#allowsSnapshots]
+  long offer(boolean isAllowed) {
     try {
-      long bytes = store.usedBytes();
-      return bytes >= BYTES_MIN && hasSpaceFor(bytes, database) ? bytes : 0;
+      return SnapshotPolicy.DEFAULT.offer(new LocalSource(isAllowed));
     } catch (StoreException | SqliteException _) { // the store is closing or overloaded
       return 0;
     }
   }
 
-  static boolean hasSpaceFor(long bytes, Path database) {
-    DiskSpace space = DiskSpace.of(database.toFile());
-    return !new DiskSpace(space.freeBytes() - bytes, space.totalBytes()).isNearlyFull();
+  private final class LocalSource implements SnapshotPolicy.Source {
+    private final boolean isAllowed;
+
+    LocalSource(boolean isAllowed) {
+      this.isAllowed = isAllowed;
+    }
+
+    @Override
+    public long fileBytes() {
+      return database.toFile().length()
+          + database.resolveSibling(database.getFileName() + "-wal").toFile().length();
+    }
+
+    @Override
+    public boolean canSend() {
+      return isAllowed && transferPermit.availablePermits() > 0 && FrameCompressor.isAvailable();
+    }
+
+    @Override
+    public long usedBytes() {
+      return store.usedBytes();
+    }
+
+    @Override
+    public boolean hasSpaceFor(long bytes) {
+      return new SnapshotFacts(database).hasSpaceFor(bytes);
+    }
   }
 
   /// Sends a snapshot, or a message that none is available. Runs on a virtual thread.

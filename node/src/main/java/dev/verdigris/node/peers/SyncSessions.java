@@ -128,7 +128,7 @@ public final class SyncSessions implements AutoCloseable {
       if (inbox.put(
           new Inbox.Item.ForNode(
               new Input.SyncAccepted(
-                  session.id, start, guard.allowsSnapshots() ? snapshotSender.offer() : 0)))) {
+                  session.id, start, snapshotSender.offer(guard.allowsSnapshots()))))) {
         session.run(stream);
       }
     } finally {

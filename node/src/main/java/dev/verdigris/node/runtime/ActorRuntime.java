@@ -49,6 +49,7 @@ import dev.verdigris.node.transport.QueueSizes;
 import dev.verdigris.node.transport.TransportPreloader;
 import dev.verdigris.node.transport.Transports;
 import dev.verdigris.node.verify.ReplicaVerifier;
+import dev.verdigris.position.Handover;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Event;
 import dev.verdigris.protocol.Identity;
@@ -409,7 +410,7 @@ final class ActorRuntime implements NodeContext, ReplicaVerifier.Host {
   }
 
   private void handOver(NodeHooks hooks) throws InterruptedException {
-    var handover = new Handover(this, confirmedAtLastStop, unconfirmed);
+    var handover = new HandoverRunner(this, confirmedAtLastStop, unconfirmed);
     Deadline deadline = handoverDeadline;
     try {
       if (deadline != null) {

@@ -1,14 +1,9 @@
 package dev.verdigris.node.runtime;
 
-import dev.verdigris.model.ActorId;
-import dev.verdigris.model.ActorVersions;
-import dev.verdigris.model.Dependencies;
-import dev.verdigris.model.Epoch;
 import dev.verdigris.model.Position;
-import dev.verdigris.model.RangeSet;
 import dev.verdigris.node.loop.Inbox;
+import dev.verdigris.position.ClientWaits;
 import dev.verdigris.protocol.Effect;
-import dev.verdigris.protocol.EpochState;
 import dev.verdigris.protocol.Input;
 import dev.verdigris.protocol.WaitGoal;
 import dev.verdigris.store.Commit;
@@ -17,12 +12,10 @@ import dev.verdigris.store.StoreException;
 import dev.verdigris.store.database.Store;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.SortedMap;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
@@ -130,9 +123,8 @@ public final class Positions implements AutoCloseable {
             "this node has not received the write of a position token; retry, or use the node that"
                 + " returned the token");
       }
-      // Any parked version may have overwritten cells that sync has omitted from a remote write.
-      boolean isRemote = unknown.stream().anyMatch(each -> !each.actor().equals(store.actor()));
-      while (isRemote && store.hasParkedVersions()) {
+      boolean awaitsParked = ClientWaits.awaitsParkedVersions(store.actor(), unknown);
+      while (awaitsParked && store.hasParkedVersions()) {
         if (shouldStop(deadline)) {
           throw failure(
               deadline,
@@ -165,8 +157,8 @@ public final class Positions implements AutoCloseable {
     String committed = "the write is committed on this node and continues to replicate, but ";
     acquirePermit(committed);
     try {
-      List<WaitGoal> goals = includesStored ? storedVersions(replicas) : new ArrayList<>();
-      positions.forEach(each -> goals.add(new WaitGoal.Replicated(each, replicas)));
+      List<WaitGoal> goals =
+          ClientWaits.replicationGoals(positions, includesStored ? readStored() : null, replicas);
       Effect.WaitEnded result = await(goals, deadline);
       if (!result.isSatisfied()) {
         throw failure(
@@ -185,34 +177,13 @@ public final class Positions implements AutoCloseable {
     }
   }
 
-  /// Returns a goal for each range of versions that this node has stored. Peers can get all of
-  /// those from this node, whereas a version in one of its gaps may be lost for good.
-  /// Actors whose changes have all been overwritten are skipped, and so are stranded versions, which
-  /// peers may never acknowledge.
-  private List<WaitGoal> storedVersions(int replicas) {
-    List<ActorId> writers = store.actorsWithChanges();
-    SortedMap<ActorId, ActorVersions> versions = store.storedVersionVector();
-    EpochState state = store.loadEpochs();
-    var epochs = new ArrayList<Epoch>();
-    writers.forEach(actor -> epochs.addAll(state.records().get(actor).epochs()));
-    if (state.current() instanceof EpochState.Current(long id, long first)) {
-      epochs.add(new Epoch(store.actor(), id, first, Epoch.VALUE_MAX));
-    }
-    Dependencies stranded = store.loadProvisionalVersions().stranded();
-    var goals = new ArrayList<WaitGoal>();
-    for (Epoch epoch : epochs) {
-      RangeSet all =
-          versions
-              .getOrDefault(epoch.actor(), ActorVersions.EMPTY)
-              .completeVersions()
-              .minus(stranded.get(epoch.actor()));
-      for (var range : all.intersect(RangeSet.of(epoch.first(), epoch.last())).ranges()) {
-        var last = new Position(epoch.actor(), epoch.id(), range.last());
-        Position needed = range.first() == epoch.first() ? last : last.from(range.first());
-        goals.add(new WaitGoal.Replicated(needed, replicas));
-      }
-    }
-    return goals;
+  private ClientWaits.Stored readStored() {
+    return new ClientWaits.Stored(
+        store.actor(),
+        store.actorsWithChanges(),
+        store.storedVersionVector(),
+        store.loadEpochs(),
+        store.loadProvisionalVersions().stranded());
   }
 
   /// Syncs with a few reachable peers now, and blocks until their changes are applied.
@@ -225,6 +196,11 @@ public final class Positions implements AutoCloseable {
     } finally {
       permits.release();
     }
+  }
+
+  /// Blocks until the wait for [WaitGoal.HandedOver] has ended, and returns whether it is satisfied.
+  boolean awaitHandover(Deadline deadline) {
+    return await(List.of(new WaitGoal.HandedOver()), deadline).isSatisfied();
   }
 
   private void acquirePermit(String messagePrefix) {

@@ -68,7 +68,7 @@ class HandoverTest {
 
     try (NodeSupervisor alone = start("b", List.of())) {
       long confirmed = alone.current().store().confirmedVersion();
-      var handover = new Handover(alone.current(), confirmed, Map.of());
+      var handover = new HandoverRunner(alone.current(), confirmed, Map.of());
       assertThat(alone.current().inspect(handover::unconfirmed)).isEmpty();
     }
 

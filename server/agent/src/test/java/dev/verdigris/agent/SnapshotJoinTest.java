@@ -34,7 +34,7 @@ class SnapshotJoinTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final String SCHEMA = "CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY, a);";
 
-  /// Inserts more than [dev.verdigris.node.peers.SnapshotSender#BYTES_MIN].
+  /// Inserts more than [dev.verdigris.sync.SnapshotPolicy#bytesMin].
   private static final String BULK_INSERT =
       "INSERT INTO t SELECT value, hex(randomblob(500)) FROM generate_series(1, 33000)";
 
