@@ -31,6 +31,11 @@ public record ProvisionalState(Dependencies awaited, Dependencies stranded) {
     return new ProvisionalState(awaited.plus(writers), stranded);
   }
 
+  /// Returns the versions of an actor that either set lists.
+  public RangeSet listed(ActorId actor) {
+    return awaited.get(actor).plus(stranded.get(actor));
+  }
+
   /// Returns those of an actor's `versions` that are not provisional.
   public RangeSet settledAmong(ActorId actor, RangeSet versions) {
     return awaited.holders().isEmpty() && stranded.holders().isEmpty()

@@ -9,7 +9,6 @@ import dev.verdigris.model.VersionRange;
 import dev.verdigris.versionvector.ProvisionalVersions;
 import dev.verdigris.versionvector.VersionVectorView;
 import java.util.Collection;
-import java.util.List;
 
 /// Decides whether this node has applied a position.
 ///
@@ -36,16 +35,6 @@ record AppliedPositions(
     }
     return !forks.contested(actor).intersects(first, last)
         || barriers.hasPassed(actor) && !provisional.isWaiting(); // for the reissued versions
-  }
-
-  /// Returns the last stored position of each of an actor's epochs, if it is applied.
-  List<Position> latestOf(ActorId actor) {
-    long head = versions.get(actor).head().value();
-    return forks.epochs(actor).stream()
-        .filter(epoch -> epoch.first() <= Math.min(epoch.last(), head))
-        .map(epoch -> new Position(actor, epoch.id(), Math.min(epoch.last(), head)))
-        .filter(this::contains)
-        .toList();
   }
 
   /// Returns the first version that the position includes, or 0 if its epoch is not known to have reached it.

@@ -2,127 +2,213 @@ package dev.verdigris.position;
 
 import dev.verdigris.fork.ForkDetector;
 import dev.verdigris.model.ActorId;
+import dev.verdigris.model.ActorRecord;
 import dev.verdigris.model.Epoch;
 import dev.verdigris.model.Position;
+import dev.verdigris.model.ProvisionalState;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Peer;
 import dev.verdigris.protocol.TimerKey;
 import dev.verdigris.protocol.WaitGoal;
-import dev.verdigris.sync.ConfirmedVersions;
+import dev.verdigris.sync.PeerVersions;
 import dev.verdigris.time.Moment;
+import dev.verdigris.versionvector.ProvisionalVersions;
+import dev.verdigris.versionvector.VersionVectorView;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Lets a stopping node wait until one peer has its writes, because its host may never return. It does not
-/// wait if a sync has already shown that, or if no peer is up. See `docs/design/sync.md#stopping`.
+/// Lets a stopping node wait until other nodes have all its versions, because its host may never return.
+///
+/// The versions of all actors count, since this node may have the last copy of any. A peer confirms them
+/// only with a state that it has sent after the stop began, while it is a live member and is not stopping
+/// itself. See `docs/design/sync.md#stopping`.
 public final class Handover {
   /// The driver cancels the wait this long after the stop began. The process is ended after 45 seconds.
   public static final Duration STOP_TIME_MAX = Duration.ofSeconds(35);
 
-  /// Until this long after its start, a node that has written may still find its first peer.
+  /// Until this long after its start, a node may still find its first peer.
   private static final Duration JOIN_TIME = Duration.ofSeconds(2);
 
+  private static final Duration TICK = Duration.ofMillis(100);
+
   private final ClusterView cluster;
-  private final ConfirmedVersions confirmed;
+  private final Supplier<List<Peer>> neighbors;
+  private final VersionVectorView versions;
+  private final ProvisionalVersions provisional;
   private final ForkDetector forks;
   private final Sender sender = new Sender();
-  private final List<ReplicaWait> requests = new ArrayList<>();
-  private RangeSet confirmedEarlier = RangeSet.EMPTY;
-  private Map<ActorId, RangeSet> ofEarlierActors = Map.of();
+
+  /// The versions that no member of `confirmers` has shown.
+  private final SortedMap<ActorId, RangeSet> remaining = new TreeMap<>();
+
+  private final Set<ActorId> confirmers = new TreeSet<>();
+  private final Set<ActorId> stoppingPeers = new TreeSet<>();
   private Moment startedAt = Moment.START;
+  private boolean isStopping;
 
   /// Null unless the driver waits.
   private @Nullable Long waitId;
 
-  public Handover(ClusterView cluster, ConfirmedVersions confirmed, ForkDetector forks) {
+  /// @param neighbors returns the peers with which this node syncs
+  public Handover(
+      ClusterView cluster,
+      Supplier<List<Peer>> neighbors,
+      VersionVectorView versions,
+      ProvisionalVersions provisional,
+      ForkDetector forks) {
     this.cluster = cluster;
-    this.confirmed = confirmed;
+    this.neighbors = neighbors;
+    this.versions = versions;
+    this.provisional = provisional;
     this.forks = forks;
   }
 
+  /// Records when the node has started.
   public void start(Moment now) {
     startedAt = now;
   }
 
-  /// Adds what earlier runs knew.
-  ///
-  /// @param confirmedAtLastStop the last own version that peers had confirmed when this actor last stopped
-  /// @param ofEarlierActors what the previous actor of this process has left [#unconfirmed]
-  public void resume(long confirmedAtLastStop, Map<ActorId, RangeSet> ofEarlierActors) {
-    confirmedEarlier =
-        confirmedAtLastStop == 0 ? RangeSet.EMPTY : RangeSet.of(1, confirmedAtLastStop);
-    this.ofEarlierActors = ofEarlierActors;
+  /// Begins the wait for [WaitGoal.HandedOver]. The caller starts a round of sync now and at each tick.
+  public void begin(long id) {
+    waitId = id;
+    isStopping = true;
+    discardConfirmations();
   }
 
-  /// Begins the wait for [WaitGoal.HandedOver].
-  public void begin(long id, Moment now, Consumer<? super Effect> out) {
-    waitId = id;
-    unconfirmed().forEach(this::requestAcknowledgments);
-    flush(now, out);
-    if (tick(out)) {
-      out.accept(new Effect.StartTimer(new TimerKey.HandoverTick(), Duration.ZERO));
+  /// Extends the wait to the versions that this node has just committed, reissued or merged from a file.
+  /// Those that it receives meanwhile do not count, because their sender has them.
+  public void onVersionsCreated() {
+    if (isWaiting()) {
+      discardConfirmations();
     }
   }
 
-  private void requestAcknowledgments(ActorId actor, RangeSet versions) {
-    for (Epoch epoch : forks.epochs(actor)) {
-      RangeSet ofEpoch = versions.intersect(RangeSet.of(epoch.first(), epoch.last()));
-      if (!ofEpoch.isEmpty()) {
-        var last = new Position(actor, epoch.id(), ofEpoch.ranges().getLast().last());
-        requests.add(new ReplicaWait(0, new WaitGoal.Replicated(last, 1)));
+  private void discardConfirmations() {
+    confirmers.clear();
+    for (ActorRecord record : versions.records()) {
+      remaining.put(record.actor(), record.versions().completeVersions());
+    }
+    remaining.values().removeIf(RangeSet::isEmpty);
+  }
+
+  /// Schedules the next [TimerKey.HandoverTick].
+  public static void startTimer(Consumer<? super Effect> out) {
+    out.accept(new Effect.StartTimer(new TimerKey.HandoverTick(), TICK));
+  }
+
+  /// Records the result of a sync session that was opened after [#begin].
+  public void onPeerVersions(PeerVersions state) {
+    if (!isWaiting()) {
+      return;
+    }
+    if (state.isStopping()) {
+      stoppingPeers.add(state.peer());
+    } else {
+      stoppingPeers.remove(state.peer());
+      confirm(state);
+      promptToSync(state.peer());
+    }
+  }
+
+  private void confirm(PeerVersions state) {
+    ProvisionalState local = provisional.state();
+    for (var entry : remaining.entrySet()) {
+      ActorId actor = entry.getKey();
+      // The peer may lack cells of such a version that this node has.
+      RangeSet incomplete =
+          actor.equals(state.peer())
+              ? RangeSet.EMPTY
+              : state.provisional().listed(actor).minus(local.listed(actor));
+      RangeSet rest = entry.getValue().minus(state.stored().apply(actor).minus(incomplete));
+      if (!rest.equals(entry.getValue())) {
+        entry.setValue(rest);
+        confirmers.add(state.peer());
       }
     }
+    remaining.values().removeIf(RangeSet::isEmpty);
   }
 
-  /// Handles [TimerKey.HandoverTick].
-  ///
-  /// @return whether to start a round of sync. Reissued and restored versions have no epoch, so only a
-  ///     peer's state confirms them
-  public boolean tick(Consumer<? super Effect> out) {
-    if (waitId == null) {
-      return false;
+  /// A peer syncs early while it is asked to acknowledge a position that it is missing. Reissued and
+  /// restored versions have no epoch, but the request has that effect for them too.
+  private void promptToSync(ActorId peer) {
+    if (remaining.isEmpty()) {
+      return;
     }
-    Map<ActorId, RangeSet> versions = unconfirmed();
-    requests.removeIf(request -> !contains(versions, request.position()));
-    requests.forEach(request -> request.ask(cluster, sender));
-    sender.flush(cluster.self(), out);
-    out.accept(new Effect.StartTimer(new TimerKey.HandoverTick(), PositionWaits.TICK));
-    return requests.isEmpty();
+    ActorId actor = remaining.firstKey();
+    long version = remaining.firstEntry().getValue().ranges().getLast().last();
+    long epoch =
+        forks.epochs(actor).stream()
+            .filter(each -> each.first() <= version && version <= each.last())
+            .mapToLong(Epoch::id)
+            .findFirst()
+            .orElse(Epoch.LEGACY_ID);
+    neighbors.get().stream()
+        .filter(each -> each.actor().equals(peer))
+        .forEach(each -> sender.requestAck(each.address(), new Position(actor, epoch, version)));
   }
 
-  private static boolean contains(Map<ActorId, RangeSet> versions, Position position) {
-    return versions
-        .getOrDefault(position.actor(), RangeSet.EMPTY)
-        .intersects(position.version(), position.version());
-  }
-
-  /// Ends a step.
+  /// Ends a step, and the wait if it has succeeded or cannot succeed.
   public void flush(Moment now, Consumer<? super Effect> out) {
-    if (waitId != null && !isWorthWaiting(now)) {
+    if (waitId == null) {
+      return;
+    }
+    if (!confirmers.stream().allMatch(this::canConfirm)) {
+      discardConfirmations();
+    }
+    sender.flush(cluster.self(), out);
+    boolean awaitsPeer = !remaining.isEmpty() || awaitsReissue();
+    if (!awaitsPeer || !mayGetConfirmation(now)) {
       cancel(waitId, out);
     }
   }
 
-  private boolean isWorthWaiting(Moment now) {
-    boolean mayFindPeer =
-        cluster.isJoining()
-            && cluster.isIsolated()
-            && now.since(startedAt).compareTo(JOIN_TIME) < 0;
-    return !unconfirmed().isEmpty() && (!peers().isEmpty() || mayFindPeer);
+  private boolean canConfirm(ActorId member) {
+    return !stoppingPeers.contains(member)
+        && cluster.peers().stream().anyMatch(peer -> peer.actor().equals(member));
+  }
+
+  /// If the local actor has forked, only the next actor reissues.
+  private boolean awaitsReissue() {
+    List<ActorId> unresolved = forks.stats().unresolved();
+    return !unresolved.isEmpty() && !unresolved.contains(cluster.self().actor());
+  }
+
+  private boolean mayGetConfirmation(Moment now) {
+    if (cluster.isJoining() && cluster.isIsolated()) {
+      return now.since(startedAt).compareTo(JOIN_TIME) < 0;
+    }
+    // This node's previous actor can still be listed at its address.
+    return neighbors.get().stream()
+        .filter(peer -> !peer.address().equals(cluster.self().address()))
+        .anyMatch(peer -> !stoppingPeers.contains(peer.actor()));
   }
 
   /// Ends the wait, unless it has already ended.
   public void cancel(long id, Consumer<? super Effect> out) {
     if (waitId != null && waitId == id) {
       waitId = null;
+      addContestedVersions();
+      boolean isStandalone = cluster.peers().isEmpty() && !cluster.isIsolated();
       out.accept(new Effect.StopTimer(new TimerKey.HandoverTick()));
-      out.accept(new Effect.WaitEnded(id, isStandalone() || unconfirmed().isEmpty(), 0));
+      out.accept(new Effect.WaitEnded(id, isStandalone || remaining.isEmpty(), 0));
+    }
+  }
+
+  /// A peer's version with a contested number may be another transaction. Only its reissue can be confirmed.
+  private void addContestedVersions() {
+    for (ActorId actor : forks.stats().unresolved()) {
+      RangeSet contested = forks.contested(actor).intersect(versions.get(actor).completeVersions());
+      if (!contested.isEmpty()) {
+        remaining.merge(actor, contested, RangeSet::plus);
+      }
     }
   }
 
@@ -130,32 +216,13 @@ public final class Handover {
     return waitId != null;
   }
 
-  /// Returns whether this node neither has a peer nor expects one.
-  public boolean isStandalone() {
-    return cluster.peers().isEmpty() && !cluster.isIsolated();
+  /// Returns whether the wait has begun, even if it has ended since.
+  public boolean isStopping() {
+    return isStopping;
   }
 
-  /// Returns the versions that only this node may have. The database does not record which actors it had in
-  /// earlier runs, so those of any departed actor count, but only while a peer is up to confirm them.
+  /// Returns the versions that only this node may have, once the wait has ended.
   public SortedMap<ActorId, RangeSet> unconfirmed() {
-    SortedMap<ActorId, RangeSet> versions =
-        confirmed.unconfirmed(confirmedEarlier, ofEarlierActors);
-    List<ActorId> peers = peers();
-    versions
-        .keySet()
-        .removeIf(
-            actor ->
-                !actor.equals(cluster.self().actor())
-                    && !ofEarlierActors.containsKey(actor)
-                    && (peers.isEmpty() || peers.contains(actor)));
-    return versions;
-  }
-
-  /// This node's previous actor can still be listed at its address.
-  private List<ActorId> peers() {
-    return cluster.peers().stream()
-        .filter(peer -> !peer.address().equals(cluster.self().address()))
-        .map(Peer::actor)
-        .toList();
+    return new TreeMap<>(remaining);
   }
 }

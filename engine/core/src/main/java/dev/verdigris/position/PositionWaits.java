@@ -6,7 +6,6 @@ import dev.verdigris.model.NodeAddress;
 import dev.verdigris.model.Position;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Identity;
-import dev.verdigris.protocol.Peer;
 import dev.verdigris.protocol.ProgressBody;
 import dev.verdigris.protocol.TimerKey;
 import dev.verdigris.protocol.WaitGoal;
@@ -153,15 +152,6 @@ public final class PositionWaits {
       members.forEach(member -> wait.confirm(member, address));
       endIfSatisfied(wait, out);
     }
-  }
-
-  /// Sends each peer the last positions of its own that this node has applied. A node that leaves does
-  /// so, because the peers cannot ask it when they stop.
-  public void acknowledgeWritesOf(List<Peer> peers, Consumer<? super Effect> out) {
-    for (Peer peer : peers) {
-      applied.latestOf(peer.actor()).forEach(position -> sender.ack(peer.address(), position));
-    }
-    sender.flush(cluster.self(), out);
   }
 
   /// Handles [TimerKey.WaitTick].

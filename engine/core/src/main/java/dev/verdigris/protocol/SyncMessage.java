@@ -114,6 +114,10 @@ public sealed interface SyncMessage {
     }
   }
 
+  /// The server is handing its data over before it stops, so the client must not rely on its copy. Like
+  /// [CatchingUp], it precedes the server's state.
+  record Stopping() implements SyncMessage {}
+
   /// The members that operators have removed. Like [CatchingUp], it precedes the server's state.
   record Removals(MemberRemovals removals) implements SyncMessage {}
 

@@ -13,9 +13,7 @@ import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.Epoch;
 import dev.verdigris.model.InvariantViolationError;
 import dev.verdigris.model.NodeAddress;
-import dev.verdigris.model.Position;
 import dev.verdigris.model.ProvisionalState;
-import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.position.Handover;
 import dev.verdigris.position.PositionWaits;
@@ -164,7 +162,7 @@ public final class NodeStateMachine {
             clock);
     membership = new MembershipView(swim, shared.removals(), catchUp);
     waits = new PositionWaits(membership, this.versionVector, provisional, forks);
-    handover = new Handover(membership, syncClient.confirmed(), forks);
+    handover = new Handover(membership, swim::neighbors, this.versionVector, provisional, forks);
     bootstrap = new Bootstrap(this.persistedMembers, random);
     memberPersistence = new MemberPersistence(this.persistedMembers);
   }
@@ -220,7 +218,11 @@ public final class NodeStateMachine {
       case Input.Received(Message.Progress progress) -> onProgress(progress, now, out);
       case Input.BeginWait(var id, WaitGoal.Synced _) ->
           syncClient.beginWait(id, swim.peers(), now, out);
-      case Input.BeginWait(var id, WaitGoal.HandedOver _) -> handover.begin(id, now, out);
+      case Input.BeginWait(var id, WaitGoal.HandedOver _) -> {
+        handover.begin(id);
+        syncClient.stopFetching(handover::onPeerVersions, out);
+        continueHandover(now, out);
+      }
       case Input.BeginWait(var id, var goal) -> waits.begin(id, goal, out);
       case Input.CancelWait(var id) -> {
         waits.cancel(id, out);
@@ -231,6 +233,7 @@ public final class NodeStateMachine {
       case Input.Committed(var localVersions, var changes) -> {
         updateVersions(swim.self().actor(), localVersions, now, out);
         provisional.onVersionsChanged();
+        handover.onVersionsCreated();
         changes.forEach(chunk -> originate(chunk, now));
       }
       case Input.EpochRenewed(var epoch) -> forks.onEpochRenewed(epoch);
@@ -240,8 +243,8 @@ public final class NodeStateMachine {
         onApplied(changed, now, out);
       }
       case Input.VersionsReloaded(var versionsByActor) -> {
-        versionsByActor.forEach(syncClient.confirmed()::onMergedLocally);
         updateVersions(versionsByActor, now, out);
+        handover.onVersionsCreated();
       }
       case Input.ApplyFailed _ -> {
         provisional.onBatchFailed();
@@ -361,20 +364,14 @@ public final class NodeStateMachine {
     if (progress.sender().cluster().equals(swim.self().cluster())) {
       if (progress.body() instanceof ProgressBody.RecoveryRequest request) {
         onEpochs(request.epochs(), now, out);
-      } else if (progress.body() instanceof ProgressBody.Ack(var positions)) {
-        positions.forEach(this::onAcknowledged);
       }
       waits.onMessage(progress.sender(), progress.body(), out);
     }
   }
 
-  private void onAcknowledged(Position position) {
-    for (Epoch epoch : forks.epochs(position.actor())) {
-      long first = epoch.id() == position.epoch() ? epoch.first() : epoch.firstOfRange(position);
-      if (first != 0 && first <= position.version()) {
-        syncClient.confirmed().confirm(position.actor(), RangeSet.of(first, position.version()));
-      }
-    }
+  private void continueHandover(Moment now, Consumer<? super Effect> out) {
+    Handover.startTimer(out);
+    syncClient.beginRound(swim.peers(), now, out);
   }
 
   private void onTimer(TimerKey key, Moment now, Consumer<? super Effect> out) {
@@ -407,11 +404,7 @@ public final class NodeStateMachine {
           syncClient.scheduleEarlyRound(now, out);
         }
       }
-      case TimerKey.HandoverTick _ -> {
-        if (handover.tick(out)) {
-          syncClient.beginRound(swim.peers(), now, out);
-        }
-      }
+      case TimerKey.HandoverTick _ -> continueHandover(now, out);
       case TimerKey.SyncRound _ ->
           syncClient.onRoundTimer(swim.peers(), intake.isWriterBusy(), now, out);
       case TimerKey.SyncTimeout(var id) -> {
@@ -551,6 +544,7 @@ public final class NodeStateMachine {
           SyncMessage.Start _,
           SyncMessage.Epochs _,
           SyncMessage.CatchingUp _,
+          SyncMessage.Stopping _,
           SyncMessage.GroupDigests _,
           SyncMessage.SplitGroups _,
           SyncMessage.ListGroups _,
@@ -574,6 +568,9 @@ public final class NodeStateMachine {
     SyncMessage.CatchingUp catchingUp = catchUp.advertisement();
     if (catchingUp != null) {
       out.accept(new Effect.SendSync(id, catchingUp));
+    }
+    if (handover.isStopping()) {
+      out.accept(new Effect.SendSync(id, new SyncMessage.Stopping()));
     }
     shared.sendTo(id, client, now, out);
   }
@@ -599,11 +596,6 @@ public final class NodeStateMachine {
     isLeaving = true;
     syncClient.leave(out);
     syncServer.leave();
-    // Dialing a member that is down, such as one from the last run, would delay the stop.
-    if (!syncClient.completedAt().isEmpty()) {
-      waits.acknowledgeWritesOf(
-          swim.neighbors().stream().filter(peer -> !peer.suspected()).toList(), out);
-    }
     swim.leave(now, out);
   }
 

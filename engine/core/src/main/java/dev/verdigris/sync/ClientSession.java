@@ -15,6 +15,7 @@ import dev.verdigris.protocol.SyncState;
 import dev.verdigris.time.Moment;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The state of one outgoing sync session.
@@ -43,6 +44,8 @@ final class ClientSession {
 
   /// What the peer said about its own catch-up; null if it is caught up.
   SyncMessage.@Nullable CatchingUp peerCatchingUp;
+
+  boolean isPeerStopping;
 
   /// The peer's state and time; null until it is received, or if it was rejected.
   SyncMessage.@Nullable State state;
@@ -111,6 +114,11 @@ final class ClientSession {
     return equalGroups().stream().anyMatch(group -> group.contains(actor))
         ? versionsAtStart(actor)
         : RangeSet.EMPTY;
+  }
+
+  /// @param stored returns the versions of an actor that the peer is known to have
+  PeerVersions describePeer(Function<ActorId, RangeSet> stored) {
+    return new PeerVersions(peer, stored, peerProvisional, isPeerStopping);
   }
 
   RangeSet versionsAtStart(ActorId actor) {

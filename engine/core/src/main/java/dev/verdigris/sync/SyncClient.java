@@ -81,7 +81,6 @@ public final class SyncClient {
   private final RoundBackoff backoff;
   private final SyncPeerSelector peerSelector;
   private final UnaryOperator<List<Peer>> candidates;
-  private final ConfirmedVersions confirmed;
   private final TreeMap<SyncId, ClientSession> sessions = new TreeMap<>();
 
   /// Closed sessions whose changesets have not all been applied. Each keeps its requested ranges
@@ -94,6 +93,9 @@ public final class SyncClient {
 
   /// Whether only one other member was up when the last round began.
   private boolean hasOnePeer;
+
+  /// Receives the result of each session once this node is stopping; null until then.
+  private @Nullable Consumer<PeerVersions> handover;
 
   private boolean wasIsolated = true;
   private boolean leaving;
@@ -132,7 +134,6 @@ public final class SyncClient {
     this.cluster = self.cluster();
 
     this.localState = localState;
-    confirmed = new ConfirmedVersions(this.self, localState);
     this.provisional = provisional;
     this.lag = lag;
     this.shared = shared;
@@ -181,6 +182,13 @@ public final class SyncClient {
   public void beginWait(long id, List<Peer> peers, Moment now, Consumer<? super Effect> out) {
     beginRound(peers, now, out);
     waits.put(id, new SyncId(SyncId.Role.CLIENT, sessionsOpened));
+  }
+
+  /// Closes the open sessions, including a snapshot download. From now on, sessions fetch no changes, and
+  /// only pass each peer's versions to `listener`.
+  public void stopFetching(Consumer<PeerVersions> listener, Consumer<? super Effect> out) {
+    handover = listener;
+    List.copyOf(sessions.keySet()).forEach(id -> close(id, SyncEnd.REJECTED, out));
   }
 
   /// Ends a wait, unless it has already ended.
@@ -412,6 +420,7 @@ public final class SyncClient {
     switch (message) {
       case SyncMessage.CatchingUp catchingUp when !session.hasState ->
           session.peerCatchingUp = catchingUp;
+      case SyncMessage.Stopping _ when !session.hasState -> session.isPeerStopping = true;
       case SyncMessage.Removals(var removals) when !session.hasState ->
           shared.mergeRemovals(removals, now, out);
       case SyncMessage.Retention(var retention) when !session.hasState ->
@@ -422,9 +431,10 @@ public final class SyncClient {
       case SyncMessage.State state
           when !session.hasState && (session.comparison == null || session.comparison.hasEnded()) ->
           planRequests(id, session, state, now, out);
+      case SyncMessage.Equal _ when !session.hasState && handover != null ->
+          reportPeer(id, session.describePeer(session::versionsAtStart), out);
       case SyncMessage.Equal(var peerTime) when !session.hasState -> {
         recordCaughtUp(session, peerTime, out);
-        confirmed.onPeerState(session::versionsAtStart);
         catchUp.onEqualState(session.peer, session.peerCatchingUp);
         if (session.identifiesAllChanges(provisional.contested())) {
           provisional.onWholePeerState(session.peer, Collections.emptySortedMap(), now);
@@ -457,6 +467,7 @@ public final class SyncClient {
       }
       case SyncMessage.State _,
           SyncMessage.CatchingUp _,
+          SyncMessage.Stopping _,
           SyncMessage.GroupDigests _,
           SyncMessage.SplitGroups _,
           SyncMessage.ListGroups _,
@@ -560,7 +571,13 @@ public final class SyncClient {
         remote.actors().getOrDefault(self, listsSelf ? ActorVersions.EMPTY : localState.get(self));
     checkForLostHistory(id, session, peerViewOfSelf, out);
     Function<ActorId, RangeSet> offered = actor -> session.peerVersions(remote, actor);
-    confirmed.onPeerState(offered);
+    if (handover != null) {
+      // While evidence of lost history is awaited, the peer's versions may be other transactions.
+      if (session.requestsOutstanding == 0) {
+        reportPeer(id, session.describePeer(offered), out);
+      }
+      return;
+    }
     var peer =
         new PeerState(
             session.peer,
@@ -580,6 +597,11 @@ public final class SyncClient {
           shared.gate().isComparing() ? List.copyOf(sessions.keySet()) : List.of(id);
       ending.forEach(each -> close(each, SyncEnd.REJECTED, out));
     }
+  }
+
+  private void reportPeer(SyncId id, PeerVersions versions, Consumer<? super Effect> out) {
+    Objects.requireNonNull(handover).accept(versions);
+    close(id, SyncEnd.DONE, out);
   }
 
   private void repairStranded(
@@ -817,10 +839,6 @@ public final class SyncClient {
     out.accept(new Effect.StopTimer(new TimerKey.SyncTimeout(id)));
     out.accept(
         new Effect.EmitEvent(new Event.SyncEnded(id, session.peer, end, session.changesets)));
-  }
-
-  public ConfirmedVersions confirmed() {
-    return confirmed;
   }
 
   /// Returns when a sync with each current peer last completed.

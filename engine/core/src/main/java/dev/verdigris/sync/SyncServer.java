@@ -294,6 +294,7 @@ public final class SyncServer {
           SyncMessage.Epochs _,
           SyncMessage.State _,
           SyncMessage.CatchingUp _,
+          SyncMessage.Stopping _,
           SyncMessage.GroupDigests _,
           SyncMessage.SplitGroups _,
           SyncMessage.ListGroups _,

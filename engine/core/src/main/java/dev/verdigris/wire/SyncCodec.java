@@ -103,6 +103,7 @@ public final class SyncCodec {
         DependenciesCodec.write(out, dependencies);
       }
       case SyncMessage.RequestDone() -> out.u8(WireFormat.SYNC_REQUEST_DONE);
+      case SyncMessage.Stopping() -> out.u8(WireFormat.SYNC_STOPPING);
       case SyncMessage.CatchingUp catchingUp -> SyncNoticeCodec.write(out, catchingUp);
       case SyncMessage.Removals removals -> SyncNoticeCodec.write(out, removals);
       case SyncMessage.GroupDigests(var digests) -> GroupCodec.writeDigests(out, digests);
@@ -158,6 +159,7 @@ public final class SyncCodec {
       case WireFormat.SYNC_DEPENDS_ON ->
           known(new SyncMessage.DependsOn(DependenciesCodec.read(in)), in);
       case WireFormat.SYNC_REQUEST_DONE -> known(new SyncMessage.RequestDone(), in);
+      case WireFormat.SYNC_STOPPING -> known(new SyncMessage.Stopping(), in);
       case WireFormat.SYNC_CATCHING_UP -> known(SyncNoticeCodec.readCatchingUp(in), in);
       case WireFormat.SYNC_REMOVALS -> known(SyncNoticeCodec.readRemovals(in), in);
       case WireFormat.SYNC_GROUP_DIGESTS -> known(GroupCodec.readDigests(in), in);

@@ -144,7 +144,8 @@ final class RandomMessages {
   }
 
   SyncMessage syncMessage() {
-    return switch (random.nextInt(20)) {
+    return switch (random.nextInt(21)) {
+      case 20 -> new SyncMessage.Stopping();
       case 19 -> new SyncMessage.Provisional(new ProvisionalState(dependencies(), dependencies()));
       case 18 ->
           new SyncMessage.DependsOn(

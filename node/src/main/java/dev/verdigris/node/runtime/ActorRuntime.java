@@ -8,7 +8,6 @@ import dev.verdigris.memory.MemoryUse;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ClusterId;
 import dev.verdigris.model.NodeAddress;
-import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.net.FailureReason;
 import dev.verdigris.net.QuicTransport;
@@ -121,14 +120,10 @@ final class ActorRuntime implements NodeContext, ReplicaVerifier.Host {
   private final ReplicaVerifier verifier;
   private final LargeRowLimits largeRows;
   private final HealthMonitor healthMonitor;
-  private final long confirmedAtLastStop;
   private volatile @Nullable Integer memberId;
 
   /// Null unless the node stops. An actor that only restarts keeps its database.
   private volatile @Nullable Deadline handoverDeadline;
-
-  /// The versions that no peer had confirmed when the previous actor ended, and then when this one did.
-  private volatile Map<ActorId, RangeSet> unconfirmed = Map.of();
 
   private ActorRuntime(NodeSettings settings, boolean acceptsSnapshots, ShutdownStack resources)
       throws IOException, TlsException, NodeException, InterruptedException {
@@ -152,7 +147,6 @@ final class ActorRuntime implements NodeContext, ReplicaVerifier.Host {
         resources.add("transport preloader", TransportPreloader.begin(gossip, peerLink));
     storage = ActorStorage.open(settings, clock, inbox, resets, resources);
     Store store = storage.store();
-    confirmedAtLastStop = store.confirmedVersion();
     var firstCatchUp = FirstCatchUp.load(store, catchUp);
     catchUp.whenCaughtUp(firstCatchUp::save);
     resources.add("first catch-up", firstCatchUp::save);
@@ -396,7 +390,7 @@ final class ActorRuntime implements NodeContext, ReplicaVerifier.Host {
     return snapshotReceiver;
   }
 
-  /// Like [#close], but lets a peer receive the local writes once the hooks' services have stopped.
+  /// Like [#close], but lets peers receive the local data once the hooks' services have stopped.
   void stop() {
     if (termination.failureMessage() == null) {
       handoverDeadline = Deadline.after(Handover.STOP_TIME_MAX);
@@ -404,22 +398,12 @@ final class ActorRuntime implements NodeContext, ReplicaVerifier.Host {
     close();
   }
 
-  /// Takes over the writes that the closed `previous` actor has not passed to a peer.
-  void inheritWritesOf(ActorRuntime previous) {
-    unconfirmed = previous.unconfirmed;
-  }
-
   private void handOver(NodeHooks hooks) throws InterruptedException {
-    var handover = new HandoverRunner(this, confirmedAtLastStop, unconfirmed);
     Deadline deadline = handoverDeadline;
-    try {
-      if (deadline != null) {
-        Optional.ofNullable(handover.run(deadline)).ifPresent(hooks::onUnconfirmedWrites);
-      } else if (termination.failureMessage() == null) {
-        unconfirmed = inspect(handover::unconfirmed);
-      }
-    } catch (NodeStoppingException _) {
-      // The event loop has failed, and the node reports that.
+    if (deadline == null) {
+      hooks.onUnconfirmedWrites(HandoverRunner.SKIPPED);
+    } else {
+      HandoverRunner.run(this, deadline).ifPresent(hooks::onUnconfirmedWrites);
     }
   }
 

@@ -30,8 +30,8 @@ public interface NodeHooks {
   void start(NodeContext node, ShutdownStack resources)
       throws NodeException, IOException, TlsException, InterruptedException;
 
-  /// Called when the node stops although no peer has confirmed some of its writes, after the resources
-  /// of [#start] are closed and before those of [#prepare] are. The node has already logged that.
+  /// Called when an actor ends although only its database may have some writes, after the resources of
+  /// [#start] are closed and before those of [#prepare] are. That includes every restart as a new actor.
   default void onUnconfirmedWrites(String description) {}
 
   /// Returns a filter for the packets from peers, with which a test injects network faults.

@@ -102,9 +102,7 @@ public final class NodeSupervisor implements AutoCloseable {
     boolean isLogged = false;
     while (!closed) {
       try {
-        ActorRuntime previous = current;
         current = ActorRuntime.start(hooks.settingsForRestart(settings), hooks, acceptsSnapshots);
-        current.inheritWritesOf(previous);
         return true;
       } catch (NodeException problem) {
         if (!isDiskError(problem)) {

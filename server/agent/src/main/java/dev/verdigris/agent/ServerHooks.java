@@ -75,6 +75,7 @@ final class ServerHooks implements NodeHooks {
     if (socket != null) {
       socket.endStopWatches(unconfirmedWrites);
     }
+    unconfirmedWrites = null; // The next actor has its own result.
   }
 
   @Override

@@ -92,6 +92,7 @@ public final class Traffic {
               SyncMessage.Retention _,
               SyncMessage.Horizon _,
               SyncMessage.DependsOn _,
+              SyncMessage.Stopping _,
               SyncMessage.Provisional _,
               SyncMessage.Equal _,
               SyncMessage.Rejected _,

@@ -19,9 +19,6 @@ public final class Layout {
   /// The key in `__vg_state` that marks a database that has not caught up with its cluster yet.
   private static final String JOINING_KEY = "joining";
 
-  /// The key in `__vg_state` for the version up to which peers had confirmed the owner's writes at its last stop.
-  private static final String CONFIRMED_KEY = "confirmed_version";
-
   private static final String CREATE =
       """
       CREATE TABLE __vg_state(key TEXT PRIMARY KEY NOT NULL, value) WITHOUT ROWID;
@@ -133,23 +130,6 @@ public final class Layout {
         isJoining
             ? "REPLACE INTO __vg_state VALUES ('" + JOINING_KEY + "', 1)"
             : "DELETE FROM __vg_state WHERE key = '" + JOINING_KEY + "'");
-  }
-
-  /// Returns the result of [#setConfirmedVersion] for this actor, or 0.
-  public static long confirmedVersion(Connection connection, ActorId owner) {
-    String stored =
-        connection.query("SELECT value FROM __vg_state WHERE key = ?1", CONFIRMED_KEY).text();
-    String prefix = owner + " ";
-    return stored != null && stored.startsWith(prefix)
-        ? Long.parseLong(stored.substring(prefix.length()))
-        : 0;
-  }
-
-  /// The value includes the actor, because a database can change its owner.
-  public static void setConfirmedVersion(Connection connection, ActorId owner, long version) {
-    try (Statement replace = connection.prepare("REPLACE INTO __vg_state VALUES (?1, ?2)")) {
-      replace.bindText(1, CONFIRMED_KEY).bindText(2, owner + " " + version).run();
-    }
   }
 
   private static void insertOwner(Connection connection, ActorId owner) {

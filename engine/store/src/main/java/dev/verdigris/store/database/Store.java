@@ -409,18 +409,6 @@ public final class Store
         replica -> replica.writeLocalState(connection -> Layout.setJoining(connection, isJoining)));
   }
 
-  /// Returns the version up to which peers had confirmed this actor's writes at its last stop, or 0.
-  public long confirmedVersion() {
-    return reads.readInternal(reader -> Layout.confirmedVersion(reader.connection(), actor()));
-  }
-
-  public void saveConfirmedVersion(long version) {
-    writer.runLocal(
-        replica ->
-            replica.writeLocalState(
-                connection -> Layout.setConfirmedVersion(connection, actor(), version)));
-  }
-
   public ClusterIdentity clusterIdentity() {
     return reads.readInternal(reader -> ClusterIdentity.load(reader.connection()));
   }

@@ -3,7 +3,6 @@ package dev.verdigris.node.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.verdigris.model.Position;
 import dev.verdigris.node.lifecycle.ShutdownStack;
 import dev.verdigris.node.settings.GossipSettings;
 import dev.verdigris.node.settings.NodeSettings;
@@ -19,8 +18,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -28,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// What a stopping node waits for and reports.
 @Timeout(180)
-class HandoverTest {
+class HandoverRunnerTest {
   private static final String SCHEMA = "CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY)";
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
@@ -47,53 +44,23 @@ class HandoverTest {
       };
 
   @Test
-  void lastNodeToStopReportsOnlyWritesThatNoPeerHad() throws Exception {
+  void onlyTheLastNodeToStopReportsTheWrites() throws Exception {
     try (NodeSupervisor last = start("a", List.of())) {
       try (NodeSupervisor first = join("b", last)) {
-        Position written = insert(last, 1);
-        first.current().positions().awaitApplied(List.of(written), Deadline.after(TIMEOUT));
+        insert(first, 1);
       }
-      insert(last, 2);
+      assertThat(reports).isEmpty();
     }
 
     assertThat(reports).singleElement().asString().contains("confirmed 1 of its transactions");
   }
 
   @Test
-  void nodeThatHasNeitherWrittenNorMetAPeerHasNothingToWaitFor() throws Exception {
-    try (NodeSupervisor peer = start("a", List.of());
-        NodeSupervisor writer = join("b", peer)) {
-      insert(writer, 1);
+  void standaloneNodeReportsNothing() throws Exception {
+    try (NodeSupervisor node = start("a", List.of())) {
+      insert(node, 1);
     }
 
-    try (NodeSupervisor alone = start("b", List.of())) {
-      long confirmed = alone.current().store().confirmedVersion();
-      var handover = new HandoverRunner(alone.current(), confirmed, Map.of());
-      assertThat(alone.current().inspect(handover::unconfirmed)).isEmpty();
-    }
-
-    assertThat(reports).isEmpty();
-  }
-
-  @Test
-  void unconfirmedWriteIsReportedAtEachStopUntilAPeerHasIt() throws Exception {
-    try (NodeSupervisor last = start("a", List.of())) {
-      try (NodeSupervisor first = join("b", last)) {
-        Position written = insert(last, 1);
-        first.current().positions().awaitApplied(List.of(written), Deadline.after(TIMEOUT));
-      }
-      insert(last, 2);
-    }
-    reports.clear();
-
-    start("a", List.of()).close();
-    assertThat(reports).singleElement().asString().contains("confirmed 1 of its transactions");
-    reports.clear();
-
-    try (NodeSupervisor peer = start("b", List.of())) {
-      join("a", peer).close();
-    }
-    start("a", List.of()).close();
     assertThat(reports).isEmpty();
   }
 
@@ -105,6 +72,8 @@ class HandoverTest {
       var earlier = (ActorRuntime) node.current();
       earlier.termination().requestActorEnd();
       await().atMost(TIMEOUT).until(() -> !node.current().equals(earlier));
+      assertThat(reports).containsExactly(HandoverRunner.SKIPPED);
+      reports.clear();
     }
 
     assertThat(reports).singleElement().asString().contains("confirmed 1 of its transactions");
@@ -147,12 +116,11 @@ class HandoverTest {
         hooks);
   }
 
-  private static Position insert(NodeSupervisor node, int id) {
-    var result =
+  private static void insert(NodeSupervisor node, int id) {
+    var _ =
         node.current()
             .store()
             .transact(
                 Deadline.NONE, session -> session.execute("INSERT INTO t VALUES (" + id + ")"));
-    return node.current().positions().of(Objects.requireNonNull(result.commit()));
   }
 }
