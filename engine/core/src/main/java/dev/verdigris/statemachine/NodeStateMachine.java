@@ -401,6 +401,7 @@ public final class NodeStateMachine {
       case TimerKey.ApplyDue _ -> intake.endBatch();
       case TimerKey.WaitTick _ -> {
         if (waits.tick(out)) {
+          provisional.onPositionAwaited();
           syncClient.scheduleEarlyRound(now, out);
         }
       }

@@ -437,7 +437,7 @@ public final class SyncClient {
         recordCaughtUp(session, peerTime, out);
         catchUp.onEqualState(session.peer, session.peerCatchingUp);
         if (session.identifiesAllChanges(provisional.contested())) {
-          provisional.onWholePeerState(session.peer, Collections.emptySortedMap(), now);
+          onWholeState(session.peer, Collections.emptySortedMap(), now);
         }
         repairStranded(session, session::versionsAtStart, out);
         close(id, SyncEnd.DONE, out);
@@ -622,7 +622,7 @@ public final class SyncClient {
     }
     session.state = state;
     if (session.identifiesAllChanges(provisional.contested())) {
-      provisional.onWholePeerState(session.peer, remote.actors(), now);
+      onWholeState(session.peer, remote.actors(), now);
     }
     if (session.check.mayFindServerStale(session.unchecked())) {
       return;
@@ -635,6 +635,17 @@ public final class SyncClient {
     if (snapshotAttempts < SNAPSHOTS_MAX && state.snapshotBytes() > 0 && isMissingMostData(needs)) {
       session.snapshotBytes = state.snapshotBytes();
     }
+  }
+
+  private void onWholeState(ActorId peer, SortedMap<ActorId, ActorVersions> state, Moment now) {
+    for (var group : List.of(draining, sessions)) {
+      for (ClientSession other : group.values()) {
+        if (other.state != null && !other.peer.equals(peer)) {
+          provisional.onStillOffered(other.state.state().actors());
+        }
+      }
+    }
+    provisional.onWholePeerState(peer, state, now);
   }
 
   private boolean isMissingMostData(List<Need> needs) {

@@ -27,6 +27,9 @@ public final class ProvisionalVersions {
   /// How long the versions of a holder that cannot return get to arrive, for example from its next actor.
   static final Duration DEPARTED_HOLDER_WAIT = Duration.ofSeconds(10);
 
+  /// Replaces `unavailableAfter` while a client or a peer waits for a position.
+  static final Duration UNAVAILABLE_WHILE_WAITING = Duration.ofSeconds(5);
+
   /// A version that no peer has offered for this long may be lost with its writer. The set is then
   /// [stranded][StrandedVersions], so that it does not hold back the versions of later syncs.
   private final Duration unavailableAfter;
@@ -34,18 +37,18 @@ public final class ProvisionalVersions {
   private final ActorId self;
   private final VersionVectorView stored;
   private final StrandedVersions stranded;
+  private final UnofferedVersions unoffered;
 
   /// The provisional versions. While it has holders, every version is provisional.
   private Dependencies awaited = Dependencies.NONE;
 
+  /// The incomplete versions of which a chunk has arrived while `awaited` was not empty. They depend on it,
+  /// but join it only once they are complete, because their other chunks may be lost with the writer.
+  private Dependencies partial = Dependencies.NONE;
+
   /// The holders in `awaited` whose whole state is still needed, each with the time since which only other
   /// peers have been heard, if they have.
   private final SortedMap<ActorId, @Nullable Moment> unlisted = new TreeMap<>();
-
-  /// The awaited versions that have neither arrived nor been offered since `stalledSince`.
-  private Dependencies stalled = Dependencies.NONE;
-
-  private Moment stalledSince = Moment.START;
 
   /// The numbers that a fork has reused. A dependency on one of them needs a holder instead.
   private Dependencies contested = Dependencies.NONE;
@@ -61,6 +64,7 @@ public final class ProvisionalVersions {
     this.self = self;
     this.stored = stored;
     stranded = new StrandedVersions(self, stored);
+    unoffered = new UnofferedVersions(stored);
   }
 
   /// Resumes with the last result of [#takeUnsaved] that the database has stored.
@@ -99,8 +103,12 @@ public final class ProvisionalVersions {
   /// Returns whether any version from `first` to `last` is provisional. A local one never is.
   public boolean intersects(ActorId actor, long first, long last) {
     return !actor.equals(self)
-        && (awaited.intersects(actor, first, last)
+        && (dependsOnAwaited(actor, first, last)
             || stranded.versions().intersects(actor, first, last));
+  }
+
+  private boolean dependsOnAwaited(ActorId actor, long first, long last) {
+    return awaited.intersects(actor, first, last) || partial.intersects(actor, first, last);
   }
 
   /// Returns whether this node waits for versions that it can expect to receive.
@@ -120,7 +128,7 @@ public final class ProvisionalVersions {
     Dependencies lost = stranded.versions();
     // Without the holders, which nodes would otherwise keep passing to each other.
     return new ProvisionalState(
-        awaited.intersects(actor, first, last) ? awaited.limited(self) : Dependencies.NONE,
+        dependsOnAwaited(actor, first, last) ? awaited.limited(self) : Dependencies.NONE,
         lost.get(actor).intersects(first, last)
             ? Dependencies.of(lost.versions())
             : Dependencies.NONE);
@@ -183,8 +191,16 @@ public final class ProvisionalVersions {
 
   private void add(Changeset changeset, ActorId holder) {
     RangeSet versions = versionsOf(changeset);
-    if (awaited.holders().isEmpty() && !awaited.get(changeset.actor()).containsAll(versions)) {
-      add(missing(Dependencies.of(Collections.singletonMap(changeset.actor(), versions))), holder);
+    if (!awaited.holders().isEmpty() || awaited.get(changeset.actor()).containsAll(versions)) {
+      return;
+    }
+    Dependencies added =
+        missing(Dependencies.of(Collections.singletonMap(changeset.actor(), versions)));
+    boolean isChunk = changeset instanceof Changeset.Full full && !full.coversWholeTransaction();
+    if (isChunk && !partial.isTooLarge()) {
+      partial = partial.plus(added);
+    } else {
+      add(added, holder);
     }
   }
 
@@ -213,9 +229,25 @@ public final class ProvisionalVersions {
     if (unlisted.values().stream().anyMatch(since -> since != null && isUnavailable(since, now))) {
       strandAwaited();
     } else if (isWaiting()) {
-      strandIfStalled(state, now);
+      unoffered.onPeerState(awaited, state, now);
+      if (unoffered.haveLasted(unavailableAfter)) {
+        strandAwaited();
+      }
     }
     onVersionsChanged();
+  }
+
+  /// Records the state of a peer from which this node is still fetching. Call it before [#onWholePeerState].
+  public void onStillOffered(SortedMap<ActorId, ActorVersions> state) {
+    unoffered.onStillOffered(state);
+  }
+
+  /// Records that a client or a peer waits for a position. A repair is then better than a long wait for
+  /// a lost version. That does not hold for a set with holders, whose repair guarantees less.
+  public void onPositionAwaited() {
+    if (awaited.holders().isEmpty() && unoffered.haveLasted(UNAVAILABLE_WHILE_WAITING)) {
+      strandAwaited();
+    }
   }
 
   /// Stops waiting for the states of holders if none of them can send one any more.
@@ -235,23 +267,15 @@ public final class ProvisionalVersions {
     return now.since(since).compareTo(unavailableAfter) >= 0;
   }
 
-  private void strandIfStalled(SortedMap<ActorId, ActorVersions> state, Moment now) {
-    Dependencies stillStalled = without(missing(stalled), state);
-    if (stillStalled.isEmpty() || !stillStalled.equals(stalled)) {
-      stalled =
-          stillStalled.isEmpty()
-              ? without(missing(Dependencies.of(awaited.versions())), state)
-              : stillStalled;
-      stalledSince = now;
-    } else if (isUnavailable(stalledSince, now)) {
-      strandAwaited();
-    }
+  private void strandAwaited() {
+    stranded.add(awaited.plus(partial));
+    clearAwaited();
   }
 
-  private void strandAwaited() {
-    stranded.add(awaited);
+  private void clearAwaited() {
     awaited = Dependencies.NONE;
-    stalled = Dependencies.NONE;
+    partial = Dependencies.NONE;
+    unoffered.clear();
     unlisted.clear();
   }
 
@@ -275,9 +299,13 @@ public final class ProvisionalVersions {
 
   /// Releases the versions whose dependencies are stored. Call it after updating the version vector.
   public void onVersionsChanged() {
+    if (!partial.isEmpty()) {
+      Dependencies incomplete = missing(partial);
+      awaited = awaited.plus(partial.minus(incomplete));
+      partial = incomplete;
+    }
     if (unlisted.isEmpty() && !stranded.isRepairing() && stored.containsAll(awaited)) {
-      awaited = Dependencies.NONE;
-      stalled = Dependencies.NONE;
+      clearAwaited();
       stranded.releaseIfStored();
     }
   }
@@ -297,21 +325,19 @@ public final class ProvisionalVersions {
     return versions.minus(stored.get(actor).completeVersions());
   }
 
-  private static Dependencies without(
-      Dependencies versions, SortedMap<ActorId, ActorVersions> state) {
-    return versions.map(
-        (actor, listed) ->
-            listed.minus(state.getOrDefault(actor, ActorVersions.EMPTY).completeVersions()));
-  }
-
   /// Returns whether the stranded versions have changed, which must be stored even on an idle node.
   public boolean needsBatch() {
-    return !stranded.versions().equals(strandedAtBatch);
+    return !strandedAfterRestart().equals(strandedAtBatch);
+  }
+
+  /// Includes the partial versions, which a batch may complete, and which a restart must not await.
+  private Dependencies strandedAfterRestart() {
+    return stranded.versions().plus(partial);
   }
 
   /// Returns what the next batch must store in its transaction, or null if that has not changed.
   public @Nullable ProvisionalState takeUnsaved() {
-    strandedAtBatch = stranded.versions();
+    strandedAtBatch = strandedAfterRestart();
     // A restart makes a running repair fail.
     ProvisionalState current =
         stranded.isRepairing()

@@ -3,8 +3,13 @@ package dev.verdigris.statemachine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.broadcast.BroadcastConfig;
+import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.ClusterId;
+import dev.verdigris.model.Dependencies;
+import dev.verdigris.model.Position;
+import dev.verdigris.model.ProvisionalState;
+import dev.verdigris.model.RangeSet;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Event;
 import dev.verdigris.protocol.Identity;
@@ -22,6 +27,7 @@ import dev.verdigris.statemachine.TestCluster.Host;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -88,6 +94,31 @@ class NodeStateMachineTest {
 
     assertThat(writer.node().self()).isEqualTo(suspect);
     assertThat(peer.rumorsReceived).isOne();
+  }
+
+  @Test
+  void waitForAVersionWhoseDependencyIsLostStartsARepairWithinSeconds() {
+    TestCluster cluster = joined(3, 1);
+    Host writer = cluster.hosts.getFirst();
+    Host reader = cluster.hosts.getLast();
+    writer.commit(1);
+    cluster.run(Duration.ofMinutes(1));
+    var repairs = new ArrayList<Effect.RepairRows>();
+    cluster.observer =
+        (_, effect) -> {
+          if (effect instanceof Effect.RepairRows repair) {
+            repairs.add(repair);
+          }
+        };
+    RangeSet first = RangeSet.of(1, 1);
+    var awaited = Dependencies.of(Map.of(writer.actor, first, new ActorId(9, 9), first));
+    reader.node().loadProvisionalVersions(new ProvisionalState(awaited, Dependencies.NONE));
+
+    reader.feed(
+        new Input.BeginWait(1, new WaitGoal.Applied(List.of(new Position(writer.actor, 1, 1)))));
+
+    assertThat(cluster.runUntil(() -> !repairs.isEmpty(), TIMEOUT))
+        .isBetween(Duration.ofSeconds(5), Duration.ofSeconds(9));
   }
 
   /// The codec omits all that follows a missing digest, so the peer would not send its GC horizon.

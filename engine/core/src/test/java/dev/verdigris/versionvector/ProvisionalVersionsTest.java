@@ -29,6 +29,7 @@ class ProvisionalVersionsTest {
   private static final ActorId SELF = new ActorId(0, 1);
   private static final ActorId A = new ActorId(0, 2);
   private static final ActorId B = new ActorId(0, 3);
+  private static final ActorId LOST = new ActorId(0, 4);
 
   private final VersionVectorView stored = new VersionVectorView(new TreeMap<>());
   private ProvisionalVersions provisional =
@@ -94,10 +95,7 @@ class ProvisionalVersionsTest {
     assertThat(provisional.takeUnsaved()).isNotNull();
     assertThat(provisional.takeUnsaved()).isNull();
     provisional.onBatchFailed();
-    byte[] saved = DependenciesCodec.encode(requireNonNull(provisional.takeUnsaved()));
-
-    provisional = new ProvisionalVersions(SELF, stored, UNAVAILABLE_AFTER);
-    provisional.load(DependenciesCodec.decode(saved));
+    restart();
     assertThat(provisional.intersects(A, 1, 3)).isTrue();
 
     store(B, 2);
@@ -121,9 +119,7 @@ class ProvisionalVersionsTest {
   void strandedVersionsOutlastTimeAndRestartsUntilTheLostOneArrives() {
     strand();
     assertThat(provisional.needsBatch()).isTrue();
-    byte[] saved = DependenciesCodec.encode(requireNonNull(provisional.takeUnsaved()));
-    provisional = new ProvisionalVersions(SELF, stored, UNAVAILABLE_AFTER);
-    provisional.load(DependenciesCodec.decode(saved));
+    restart();
     hearFrom(A, state(3, 1), Duration.ofDays(1));
 
     assertThat(provisional.isWaiting()).isFalse();
@@ -226,6 +222,101 @@ class ProvisionalVersionsTest {
 
     provisional.checkHolders(_ -> true, later);
     assertThat(provisional.state().stranded()).isEqualTo(Dependencies.onAllOf(B));
+  }
+
+  @Test
+  void chunkOfAVersionThatNeverCompletesHoldsBackNoOther() {
+    syncWithoutTheLastVersionOfB();
+    provisional.onSynced(B, firstChunkOfLostWriter());
+
+    store(B, 2);
+
+    assertThat(provisional.state()).isEqualTo(ProvisionalState.NONE);
+  }
+
+  @Test
+  void chunkOfAVersionThatNeverCompletesHoldsBackNoOtherAfterARestart() {
+    syncWithoutTheLastVersionOfB();
+    provisional.onSynced(B, firstChunkOfLostWriter());
+    restart();
+
+    store(B, 2);
+
+    assertThat(provisional.intersects(A, 1, 3)).isFalse();
+  }
+
+  @Test
+  void versionFromChunksIsProvisionalHereAndOnPeersUntilItsDependenciesAreStored() {
+    syncWithoutTheLastVersionOfB();
+    provisional.onSynced(B, firstChunkOfLostWriter());
+    assertThat(provisional.stateOf(LOST, 1, 1).awaited().get(B).contains(2)).isTrue();
+
+    store(LOST, 1);
+    assertThat(provisional.state().awaited().get(LOST).contains(1)).isTrue();
+    store(B, 2);
+    assertThat(provisional.intersects(LOST, 1, 1)).isFalse();
+  }
+
+  @Test
+  void versionThatTheLastBatchHasCompletedStaysProvisionalAfterARestart() {
+    syncWithoutTheLastVersionOfB();
+    provisional.onSynced(B, firstChunkOfLostWriter());
+    restart();
+
+    store(LOST, 1);
+    assertThat(provisional.intersects(LOST, 1, 1)).isTrue();
+    store(B, 2);
+    assertThat(provisional.intersects(LOST, 1, 1)).isFalse();
+  }
+
+  @Test
+  void partialVersionIsStrandedWithItsDependencies() {
+    syncWithoutTheLastVersionOfB();
+    provisional.onSynced(B, firstChunkOfLostWriter());
+    hearFrom(A, state(3, 1), Duration.ZERO);
+    hearFrom(A, state(3, 1), UNAVAILABLE_AFTER);
+
+    store(LOST, 1);
+
+    assertThat(provisional.intersects(LOST, 1, 1)).isTrue();
+  }
+
+  @Test
+  void waitingClientShortensTheWaitForAVersionThatNoPeerOffers() {
+    syncWithoutTheLastVersionOfB();
+    hearFrom(A, state(3, 1), Duration.ZERO);
+    hearFrom(A, state(3, 1), Duration.ofSeconds(1));
+    provisional.onPositionAwaited();
+    hearFrom(A, state(3, 1), ProvisionalVersions.UNAVAILABLE_WHILE_WAITING);
+    assertThat(provisional.isWaiting()).isTrue();
+
+    provisional.onPositionAwaited();
+
+    assertThat(provisional.isWaiting()).isFalse();
+    assertThat(beginRepair(A, state(3, 1), ProvisionalState.NONE)).isTrue();
+  }
+
+  @Test
+  void versionThatALongSessionStillOffersIsNotStranded() {
+    syncWithoutTheLastVersionOfB();
+    for (int round = 0; round < 3; round++) {
+      provisional.onStillOffered(state(3, 2));
+      hearFrom(A, state(3, 1), UNAVAILABLE_AFTER);
+      provisional.onPositionAwaited();
+    }
+
+    assertThat(provisional.isWaiting()).isTrue();
+  }
+
+  private void restart() {
+    byte[] saved = DependenciesCodec.encode(requireNonNull(provisional.takeUnsaved()));
+    provisional = new ProvisionalVersions(SELF, stored, UNAVAILABLE_AFTER);
+    provisional.load(DependenciesCodec.decode(saved));
+  }
+
+  private static Changeset.Full firstChunkOfLostWriter() {
+    return new Changeset.Full(
+        LOST, new DbVersion(1), List.of(), SeqRange.of(0, 0), new Seq(9), Timestamp.ZERO);
   }
 
   private void strand() {
