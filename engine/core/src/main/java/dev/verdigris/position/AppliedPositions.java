@@ -9,6 +9,7 @@ import dev.verdigris.model.VersionRange;
 import dev.verdigris.versionvector.ProvisionalVersions;
 import dev.verdigris.versionvector.VersionVectorView;
 import java.util.Collection;
+import java.util.function.Predicate;
 
 /// Decides whether this node has applied a position.
 ///
@@ -23,6 +24,17 @@ record AppliedPositions(
     ForkDetector forks,
     RecoveryBarriers barriers) {
   boolean contains(Position position) {
+    return contains(position, barriers::hasPassed);
+  }
+
+  /// Like [#contains(Position)], but does not wait for a forked writer that is down. That suffices for a
+  /// live member which has the position itself.
+  boolean containsCopiesOfLiveMembers(Position position) {
+    return contains(
+        position, forked -> barriers.hasPassed(forked) || barriers.awaitsOnlyWriter(forked));
+  }
+
+  private boolean contains(Position position, Predicate<ActorId> isRecovered) {
     ActorId actor = position.actor();
     long last = position.version();
     long first = firstVersion(position);
@@ -34,7 +46,7 @@ record AppliedPositions(
       // reissue.
     }
     return !forks.contested(actor).intersects(first, last)
-        || barriers.hasPassed(actor) && !provisional.isWaiting(); // for the reissued versions
+        || isRecovered.test(actor) && !provisional.isWaiting(); // for the reissued versions
   }
 
   /// Returns the first version that the position includes, or 0 if its epoch is not known to have reached it.

@@ -178,14 +178,21 @@ public final class PositionWaits {
   public void flush(Consumer<? super Effect> out) {
     if (awaitsApplied()) {
       awaited.drain(applied::contains, (_, id) -> advanceRead(id, out));
-      requested.drain(applied::contains, (position, to) -> sender.ack(to, position));
-      requestedEarlier.drain(applied::contains, (position, to) -> sender.ack(to, position));
+      requested.drain(applied::containsCopiesOfLiveMembers, this::acknowledge);
+      requestedEarlier.drain(applied::containsCopiesOfLiveMembers, this::acknowledge);
     }
     isStalled &= awaitsApplied();
     sender.flush(cluster.self(), out);
     if (!isTicking && (awaitsApplied() || !writes.isEmpty() || relay.isBusy())) {
       isTicking = true;
       out.accept(new Effect.StartTimer(new TimerKey.WaitTick(), TICK));
+    }
+  }
+
+  private void acknowledge(Position position, NodeAddress to) {
+    if (applied.contains(position)
+        || cluster.peers().stream().anyMatch(peer -> peer.address().equals(to))) {
+      sender.ack(to, position);
     }
   }
 

@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /// Finds out when this node has the transactions of all branches of a fork.
 ///
@@ -38,6 +39,7 @@ final class RecoveryBarriers {
 
     private boolean isWanted;
     private boolean hasPassed;
+    private boolean hasPassedAmongLive;
 
     private Barrier(long contested, long stored) {
       this.stored = stored;
@@ -75,6 +77,12 @@ final class RecoveryBarriers {
     return barrier.hasPassed;
   }
 
+  /// Returns whether [#hasPassed] has just returned false only because the forked actor is down.
+  boolean awaitsOnlyWriter(ActorId forked) {
+    Barrier barrier = barriers.get(forked);
+    return barrier != null && barrier.hasPassedAmongLive && cluster.mayReturn(forked);
+  }
+
   void tick() {
     barriers.forEach(
         (forked, barrier) -> {
@@ -86,22 +94,27 @@ final class RecoveryBarriers {
   }
 
   private void advance(ActorId forked, Barrier barrier) {
-    List<Identity> awaited =
-        cluster.liveIdentities().stream()
-            .filter(member -> !barrier.reported.contains(member.actor()))
-            .toList();
-    askNext(awaited, forked, barrier);
-    // The writer may have the only copy, and is down for a moment while it becomes a new actor.
-    boolean isComplete =
-        awaited.isEmpty()
-            && !cluster.isJoining()
-            && !cluster.isIsolated()
-            && !cluster.mayReturn(forked);
+    List<Identity> live = cluster.liveIdentities();
     barrier
         .needed
         .entrySet()
         .removeIf(need -> completeUpTo(versions.get(need.getKey())) >= need.getValue());
-    barrier.hasPassed = isComplete && barrier.needed.isEmpty();
+    Set<ActorId> liveActors = live.stream().map(Identity::actor).collect(Collectors.toSet());
+    if (!barrier.needed.isEmpty() && !liveActors.containsAll(barrier.reported)) {
+      // What that member has reported may be lost with it.
+      barrier.reported.clear();
+      barrier.needed.clear();
+    }
+    List<Identity> awaited =
+        live.stream().filter(member -> !barrier.reported.contains(member.actor())).toList();
+    askNext(awaited, forked, barrier);
+    barrier.hasPassedAmongLive =
+        awaited.isEmpty()
+            && barrier.needed.isEmpty()
+            && !cluster.isJoining()
+            && !cluster.isIsolated();
+    // The writer may have the only copy, and is down for a moment while it becomes a new actor.
+    barrier.hasPassed = barrier.hasPassedAmongLive && !cluster.mayReturn(forked);
   }
 
   private void askNext(List<Identity> awaited, ActorId forked, Barrier barrier) {

@@ -59,6 +59,7 @@ class PositionWaitsTest {
   private final PositionWaits waits =
       new PositionWaits(new Cluster(), versions, provisional, forks);
   private final List<Effect> effects = new ArrayList<>();
+  private boolean mayReturn;
 
   @Test
   void positionNeedsItsEpochAndAllEarlierVersionsOfThatEpoch() {
@@ -93,6 +94,51 @@ class PositionWaitsTest {
     store(reissuer, 1, RangeSet.EMPTY);
     tick();
     assertThat(ended()).containsExactly(new Effect.WaitEnded(1, true, 0));
+  }
+
+  @Test
+  void contestedPositionDoesNotWaitForTheVersionsOfAMemberThatIsLost() {
+    storeRecoveredFork();
+    waits.begin(1, new WaitGoal.Applied(List.of(new Position(WRITER, EPOCH, 1))), effects::add);
+    tick();
+    var onlyThere = new TreeMap<>(Map.of(identity(2).actor(), 1L));
+    receive(1, new ProgressBody.RecoveryReport(WRITER, 1, new TreeMap<>()));
+    receive(2, new ProgressBody.RecoveryReport(WRITER, 1, onlyThere));
+
+    members.removeLast();
+    tick();
+    receive(1, new ProgressBody.RecoveryReport(WRITER, 1, new TreeMap<>()));
+    tick();
+
+    assertThat(ended()).containsExactly(new Effect.WaitEnded(1, true, 0));
+  }
+
+  @Test
+  void whileAForkedWriterIsDownItsPositionIsAcknowledgedOnlyToLiveMembers() {
+    storeRecoveredFork();
+    members.removeFirst();
+    mayReturn = true;
+    var position = new Position(WRITER, EPOCH, 1);
+    waits.begin(1, new WaitGoal.Applied(List.of(position)), effects::add);
+    receive(1, new ProgressBody.AckRequest(List.of(position)));
+    receive(2, new ProgressBody.AckRequest(List.of(position)));
+    tick();
+    effects.clear();
+
+    receive(2, new ProgressBody.RecoveryReport(WRITER, 1, new TreeMap<>()));
+    tick();
+
+    var ack = new Message.Progress(SELF, new ProgressBody.Ack(List.of(position)));
+    assertThat(effects)
+        .filteredOn(Effect.Send.class::isInstance)
+        .containsExactly(new Effect.Send(identity(2).address(), ack));
+    assertThat(ended()).isEmpty();
+  }
+
+  private void storeRecoveredFork() {
+    learn(new Epoch(WRITER, EPOCH, 1, 1));
+    learn(new Epoch(WRITER, EPOCH + 1, 1, 1));
+    storeAndReissue(1);
   }
 
   @Test
@@ -349,7 +395,7 @@ class PositionWaitsTest {
 
     @Override
     public boolean mayReturn(ActorId member) {
-      return false;
+      return mayReturn;
     }
 
     @Override
