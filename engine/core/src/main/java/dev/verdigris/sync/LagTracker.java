@@ -21,7 +21,9 @@ import org.jspecify.annotations.Nullable;
 /// A version is known to exist if the version vector has a gap for it, or if a push or a peer's
 /// state mentioned it. Only actors with missing versions use memory, up to [#ACTORS_MAX] of them. A
 /// reported version expires after [#REPORT_TTL] unless it is reported again, so a peer that was
-/// wrong, or that disappeared with the only copy, does not cause permanent lag.
+/// wrong, or that disappeared with the only copy, does not cause permanent lag. Nor does a gap or a
+/// partial version that was lost with its writer: it stops counting once peers' states have not offered
+/// any of the actor's missing versions for as long.
 public final class LagTracker {
   static final int ACTORS_MAX = 1 << 16;
   static final Duration REPORT_TTL = Duration.ofMinutes(2);
@@ -31,8 +33,14 @@ public final class LagTracker {
   private final HybridClock clock;
   private final TreeMap<ActorId, ActorLag> behind = new TreeMap<>();
 
+  /// When a peer's state was last compared, so that isolation does not end the lag; null before the first.
+  private @Nullable Moment comparedAt;
+
   private static final class ActorLag {
-    final Moment since;
+    Moment since;
+
+    /// When a missing version was last pushed, offered or stored.
+    Moment offeredAt;
 
     /// The highest version that any peer reported, and when it was last reported.
     DbVersion reportedHead = DbVersion.ZERO;
@@ -45,6 +53,7 @@ public final class LagTracker {
 
     ActorLag(Moment now) {
       since = now;
+      offeredAt = now;
       reportedAt = now;
     }
   }
@@ -60,8 +69,27 @@ public final class LagTracker {
     versionVector.snapshot().keySet().forEach(actor -> onVersionsChanged(actor, now));
   }
 
-  /// Records that a peer reported this version.
+  /// Records that a peer has pushed this version.
   public void onVersionReported(ActorId actor, DbVersion version, Moment now) {
+    recordHead(actor, version, now);
+    if (behind.containsKey(actor) && !versionVector.get(actor).contains(version)) {
+      recordOffer(actor, now);
+    }
+  }
+
+  private void recordOffer(ActorId actor, Moment now) {
+    ActorLag entry = behind.get(actor);
+    if (entry != null) {
+      entry.since = isLost(entry) ? now : entry.since;
+      entry.offeredAt = now;
+    }
+  }
+
+  private boolean isLost(ActorLag entry) {
+    return comparedAt != null && comparedAt.since(entry.offeredAt).compareTo(REPORT_TTL) > 0;
+  }
+
+  private void recordHead(ActorId actor, DbVersion version, Moment now) {
     if (actor.equals(self)) {
       return;
     }
@@ -76,9 +104,21 @@ public final class LagTracker {
 
   /// Records the versions in a peer's state.
   public void onPeerState(SyncState remote, Moment now) {
-    remote
-        .actors()
-        .forEach((actor, actorVersions) -> onVersionReported(actor, actorVersions.head(), now));
+    remote.actors().forEach((actor, offered) -> onPeerVersions(actor, offered, now));
+    comparedAt = now;
+  }
+
+  /// Records that a peer has the same versions as this node.
+  void onEqualState(Moment now) {
+    comparedAt = now;
+  }
+
+  private void onPeerVersions(ActorId actor, ActorVersions offered, Moment now) {
+    recordHead(actor, offered.head(), now);
+    if (behind.containsKey(actor)
+        && !versionVector.get(actor).completeVersions().containsAll(offered.completeVersions())) {
+      recordOffer(actor, now);
+    }
   }
 
   /// Records that sync fetched a missing changeset.
@@ -96,6 +136,7 @@ public final class LagTracker {
     }
     ActorVersions actorVersions = versionVector.get(actor);
     ActorLag entry = behind.get(actor);
+    recordOffer(actor, now);
     if (!actorVersions.isComplete()) {
       getOrCreateEntry(actor, now);
     } else if (entry != null && !entry.reportedHead.isAfter(actorVersions.head())) {
@@ -115,7 +156,7 @@ public final class LagTracker {
   /// Returns how many of the actor's versions are known to exist but are not complete.
   long missing(ActorId actor) {
     ActorLag entry = behind.get(actor);
-    return entry == null ? 0 : missing(actor, entry);
+    return entry == null || isLost(entry) ? 0 : missing(actor, entry);
   }
 
   private long missing(ActorId actor, ActorLag entry) {
@@ -129,12 +170,17 @@ public final class LagTracker {
   /// transit.
   boolean isOnlyRecentlyBehind(Duration grace, Moment now) {
     expireReports(now);
+    boolean isBehind = false;
     for (ActorLag entry : behind.values()) {
+      if (isLost(entry)) {
+        continue;
+      }
       if (now.since(entry.since).compareTo(grace) >= 0) {
         return false;
       }
+      isBehind = true;
     }
-    return !behind.isEmpty();
+    return isBehind;
   }
 
   /// Returns the lag at `now`, ordered by actor ID.
@@ -142,6 +188,9 @@ public final class LagTracker {
     expireReports(now);
     var actors = new ArrayList<LagView.OfActor>(behind.size());
     for (Map.Entry<ActorId, ActorLag> entry : behind.entrySet()) {
+      if (isLost(entry.getValue())) {
+        continue;
+      }
       actors.add(
           new LagView.OfActor(
               entry.getKey(),

@@ -435,6 +435,7 @@ public final class SyncClient {
           reportPeer(id, session.describePeer(session::versionsAtStart), out);
       case SyncMessage.Equal(var peerTime) when !session.hasState -> {
         recordCaughtUp(session, peerTime, out);
+        lag.onEqualState(now);
         catchUp.onEqualState(session.peer, session.peerCatchingUp);
         if (session.identifiesAllChanges(provisional.contested())) {
           onWholeState(session.peer, Collections.emptySortedMap(), now);

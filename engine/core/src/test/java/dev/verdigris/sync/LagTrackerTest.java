@@ -150,6 +150,31 @@ class LagTrackerTest {
   }
 
   @Test
+  void gapThatNoPeerOffersStopsCountingUntilOneDoes() {
+    store(A, 10, RangeSet.of(3, 5));
+    advance(DAY);
+    assertThat(lag.view(now).versions()).as("without a peer").isEqualTo(3);
+
+    lag.onEqualState(now);
+    assertThat(lag.view(now).actors()).isEmpty();
+
+    peerReports(A, 10);
+    assertThat(lag.view(now).actors()).containsExactly(new LagView.OfActor(A, 3, Duration.ZERO));
+  }
+
+  @Test
+  void gapThatAPeerKeepsOfferingKeepsCounting() {
+    store(A, 10, RangeSet.of(3, 5));
+    for (int minute = 0; minute < 10; minute++) {
+      peerReports(A, 10);
+      advance(Duration.ofMinutes(1));
+      lag.onEqualState(now);
+    }
+
+    assertThat(lag.view(now).age()).isEqualTo(Duration.ofMinutes(10));
+  }
+
+  @Test
   void tracksNoMoreActorsThanLimit() {
     for (int i = 0; i < LagTracker.ACTORS_MAX + 10; i++) {
       lag.onVersionReported(actor(i + 1), new DbVersion(Long.MAX_VALUE - 1), now);
