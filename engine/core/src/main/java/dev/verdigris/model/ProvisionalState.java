@@ -23,9 +23,7 @@ public record ProvisionalState(Dependencies awaited, Dependencies stranded) {
   /// Returns this state with the writers of those `contested` versions that it lists as further awaited
   /// holders. Storing a version with such a number does not show that the dependency has arrived.
   public ProvisionalState awaitingWritersOf(Dependencies contested) {
-    Dependencies listed =
-        contested.map(
-            (actor, numbers) -> numbers.intersect(awaited.get(actor).plus(stranded.get(actor))));
+    Dependencies listed = contested.map((actor, numbers) -> numbers.intersect(listed(actor)));
     var writers =
         new Dependencies(Collections.emptySortedMap(), new TreeSet<>(listed.versions().keySet()));
     return new ProvisionalState(awaited.plus(writers), stranded);

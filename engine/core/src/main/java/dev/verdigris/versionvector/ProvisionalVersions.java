@@ -9,7 +9,6 @@ import dev.verdigris.model.RangeSet;
 import dev.verdigris.time.Moment;
 import java.time.Duration;
 import java.util.Collections;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -21,8 +20,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A changeset omits the cells that were overwritten on its sender, so its receiver shows older values
 /// until it also has the overwriting versions. Those can in turn be incomplete. This class therefore
-/// keeps one set, of such changesets and of all their [Dependencies]. The versions in the set are
-/// *provisional* until every one of them is stored. See `docs/design/sync.md#provisional-versions`.
+/// keeps one *awaited* set, of such changesets and of all their [Dependencies]. The versions in the set are
+/// *provisional* until every one of them is stored. If one seems lost, the set is
+/// [stranded][StrandedVersions]. See `docs/design/sync.md#provisional-versions`.
 public final class ProvisionalVersions {
   /// How long the versions of a holder that cannot return get to arrive, for example from its next actor.
   static final Duration DEPARTED_HOLDER_WAIT = Duration.ofSeconds(10);
@@ -38,6 +38,7 @@ public final class ProvisionalVersions {
   private final VersionVectorView stored;
   private final StrandedVersions stranded;
   private final UnofferedVersions unoffered;
+  private final AwaitedHolders holders;
 
   /// The provisional versions. While it has holders, every version is provisional.
   private Dependencies awaited = Dependencies.NONE;
@@ -45,10 +46,6 @@ public final class ProvisionalVersions {
   /// The incomplete versions of which a chunk has arrived while `awaited` was not empty. They depend on it,
   /// but join it only once they are complete, because their other chunks may be lost with the writer.
   private Dependencies partial = Dependencies.NONE;
-
-  /// The holders in `awaited` whose whole state is still needed, each with the time since which only other
-  /// peers have been heard, if they have.
-  private final SortedMap<ActorId, @Nullable Moment> unlisted = new TreeMap<>();
 
   /// The numbers that a fork has reused. A dependency on one of them needs a holder instead.
   private Dependencies contested = Dependencies.NONE;
@@ -65,6 +62,7 @@ public final class ProvisionalVersions {
     this.stored = stored;
     stranded = new StrandedVersions(self, stored);
     unoffered = new UnofferedVersions(stored);
+    holders = new AwaitedHolders(self);
   }
 
   /// Resumes with the last result of [#takeUnsaved] that the database has stored.
@@ -73,7 +71,7 @@ public final class ProvisionalVersions {
     awaited = persisted.awaited();
     stranded.add(persisted.stranded());
     strandedAtBatch = stranded.versions();
-    awaitStatesOf(awaited.holders());
+    holders.addAll(awaited.holders());
     onVersionsChanged();
   }
 
@@ -86,7 +84,7 @@ public final class ProvisionalVersions {
               .awaited();
       var writers = new TreeSet<>(awaited.holders());
       writers.retainAll(current.versions().keySet());
-      awaitStatesOf(writers);
+      holders.addAll(writers);
       contested = current;
     }
   }
@@ -97,7 +95,7 @@ public final class ProvisionalVersions {
 
   /// Returns whether this node may be waiting for the state that a peer has after it has recovered from a fork.
   public boolean awaitsReissueBy(ActorId peer) {
-    return !contested.isEmpty() && unlisted.containsKey(peer);
+    return !contested.isEmpty() && holders.contains(peer);
   }
 
   /// Returns whether any version from `first` to `last` is provisional. A local one never is.
@@ -160,7 +158,7 @@ public final class ProvisionalVersions {
   /// Records a changeset from sync, before it is queued.
   public void onSynced(ActorId peer, Changeset changeset) {
     if (isWaiting()) {
-      unlisted.replace(peer, null);
+      holders.onChangeset(peer);
       add(changeset, peer);
     }
   }
@@ -207,26 +205,18 @@ public final class ProvisionalVersions {
   private void add(Dependencies more, ActorId holder) {
     Dependencies fitting = awaited.plus(more).isTooLarge() ? more.unlisted(holder) : more;
     awaited = awaited.plus(fitting);
-    awaitStatesOf(fitting.holders());
-  }
-
-  private void awaitStatesOf(Set<ActorId> holders) {
-    // A wait that has begun continues, or peers could prolong it for ever by naming the holder.
-    holders.forEach(holder -> unlisted.putIfAbsent(holder, null));
-    unlisted.remove(self);
+    holders.addAll(fitting.holders());
   }
 
   /// Records a peer's state, which shows what can still be obtained.
   ///
   /// @param state may omit the actors of which the peer has nothing that this node is missing
   public void onWholePeerState(ActorId peer, SortedMap<ActorId, ActorVersions> state, Moment now) {
-    if (unlisted.containsKey(peer)) {
-      unlisted.remove(peer);
+    if (holders.onWholeState(peer, now)) {
       awaited = missing(awaited); // frees space, and changes nothing while there are holders
       add(missingFrom(state), peer);
     }
-    unlisted.replaceAll((_, since) -> since == null ? now : since);
-    if (unlisted.values().stream().anyMatch(since -> since != null && isUnavailable(since, now))) {
+    if (holders.isAnySilentFor(unavailableAfter, now)) {
       strandAwaited();
     } else if (isWaiting()) {
       unoffered.onPeerState(awaited, state, now);
@@ -252,19 +242,9 @@ public final class ProvisionalVersions {
 
   /// Stops waiting for the states of holders if none of them can send one any more.
   public void checkHolders(Predicate<ActorId> hasDeparted, Moment now) {
-    boolean areOverdue =
-        !unlisted.isEmpty()
-            && unlisted.values().stream()
-                .allMatch(
-                    since ->
-                        since != null && now.since(since).compareTo(DEPARTED_HOLDER_WAIT) >= 0);
-    if (areOverdue && unlisted.keySet().stream().allMatch(hasDeparted)) {
+    if (holders.haveAllDeparted(hasDeparted, DEPARTED_HOLDER_WAIT, now)) {
       strandAwaited();
     }
-  }
-
-  private boolean isUnavailable(Moment since, Moment now) {
-    return now.since(since).compareTo(unavailableAfter) >= 0;
   }
 
   private void strandAwaited() {
@@ -276,7 +256,7 @@ public final class ProvisionalVersions {
     awaited = Dependencies.NONE;
     partial = Dependencies.NONE;
     unoffered.clear();
-    unlisted.clear();
+    holders.clear();
   }
 
   /// Returns whether the caller must repair the local rows from this peer, and then call [#onRepairEnded].
@@ -304,7 +284,7 @@ public final class ProvisionalVersions {
       awaited = awaited.plus(partial.minus(incomplete));
       partial = incomplete;
     }
-    if (unlisted.isEmpty() && !stranded.isRepairing() && stored.containsAll(awaited)) {
+    if (holders.isEmpty() && !stranded.isRepairing() && stored.containsAll(awaited)) {
       clearAwaited();
       stranded.releaseIfStored();
     }
