@@ -207,7 +207,7 @@ public final class NodeStateMachine {
 
   private Effect withProvisionalVersions(Effect effect) {
     return effect instanceof Effect.Apply(var batch, var epochs, var pushed, _)
-        ? new Effect.Apply(batch, epochs, pushed, provisional.takeUnsaved())
+        ? new Effect.Apply(batch, epochs, pushed, provisional.takeUnsaved(batch))
         : effect;
   }
 

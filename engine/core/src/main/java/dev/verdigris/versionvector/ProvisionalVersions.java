@@ -9,6 +9,7 @@ import dev.verdigris.model.RangeSet;
 import dev.verdigris.time.Moment;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -253,6 +254,7 @@ public final class ProvisionalVersions {
   }
 
   private void clearAwaited() {
+    ProvisionalInvariants.checkRelease(missing(awaited), !holders.isEmpty(), stranded.versions());
     awaited = Dependencies.NONE;
     partial = Dependencies.NONE;
     unoffered.clear();
@@ -285,7 +287,9 @@ public final class ProvisionalVersions {
       partial = incomplete;
     }
     if (holders.isEmpty() && !stranded.isRepairing() && stored.containsAll(awaited)) {
-      clearAwaited();
+      if (isWaiting()) {
+        clearAwaited();
+      }
       stranded.releaseIfStored();
     }
   }
@@ -315,19 +319,30 @@ public final class ProvisionalVersions {
     return stranded.versions().plus(partial);
   }
 
-  /// Returns what the next batch must store in its transaction, or null if that has not changed.
-  public @Nullable ProvisionalState takeUnsaved() {
+  /// Returns what a batch must store in its transaction, or null if that has not changed.
+  public @Nullable ProvisionalState takeUnsaved(List<Changeset> batch) {
     strandedAtBatch = strandedAfterRestart();
     // A restart makes a running repair fail.
     ProvisionalState current =
         stranded.isRepairing()
             ? new ProvisionalState(Dependencies.NONE, strandedAtBatch.plus(awaited))
             : new ProvisionalState(awaited, strandedAtBatch);
+    checkInvariants(batch, current);
     if (current.equals(saved)) {
       return null;
     }
     saved = current;
     return current;
+  }
+
+  private void checkInvariants(List<Changeset> batch, ProvisionalState current) {
+    ProvisionalInvariants.checkPartial(partial, awaited);
+    for (Changeset changeset : batch) {
+      if (changeset instanceof Changeset.Full full
+          && intersects(full.actor(), full.version().value(), full.version().value())) {
+        ProvisionalInvariants.checkCommit(full.actor(), versionsOf(full), current);
+      }
+    }
   }
 
   /// Records that the last batch has stored nothing.

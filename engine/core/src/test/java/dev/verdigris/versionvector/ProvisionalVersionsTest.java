@@ -92,14 +92,14 @@ class ProvisionalVersionsTest {
   @Test
   void restartKeepsTheProvisionalVersionsAlsoAfterAFailedBatch() {
     syncWithoutTheLastVersionOfB();
-    assertThat(provisional.takeUnsaved()).isNotNull();
-    assertThat(provisional.takeUnsaved()).isNull();
+    assertThat(provisional.takeUnsaved(List.of())).isNotNull();
+    assertThat(provisional.takeUnsaved(List.of())).isNull();
     provisional.onBatchFailed();
     restart();
     assertThat(provisional.intersects(A, 1, 3)).isTrue();
 
     store(B, 2);
-    assertThat(provisional.takeUnsaved()).isEqualTo(ProvisionalState.NONE);
+    assertThat(provisional.takeUnsaved(List.of())).isEqualTo(ProvisionalState.NONE);
   }
 
   @Test
@@ -309,7 +309,7 @@ class ProvisionalVersionsTest {
   }
 
   private void restart() {
-    byte[] saved = DependenciesCodec.encode(requireNonNull(provisional.takeUnsaved()));
+    byte[] saved = DependenciesCodec.encode(requireNonNull(provisional.takeUnsaved(List.of())));
     provisional = new ProvisionalVersions(SELF, stored, UNAVAILABLE_AFTER);
     provisional.load(DependenciesCodec.decode(saved));
   }
