@@ -90,7 +90,7 @@ groups:
           description: "Its writes do not replicate. `verdigris doctor` lists the unreachable peers."
 
       - alert: VerdigrisOtherProblem
-        expr: verdigris_problem{code!~"corrupt_database|divergence|writer_stalled|event_loop_stalled|duplicate_actor|parked_versions|not_caught_up|isolated|disk_failing|disk_nearly_full"} == 1
+        expr: verdigris_problem{code!~"corrupt_database|divergence|writer_stalled|event_loop_stalled|duplicate_actor|parked_versions|not_caught_up|isolated|disk_failing|disk_nearly_full|template_failing"} == 1
         for: 5m
         labels:
           severity: warning
@@ -136,12 +136,12 @@ groups:
 
       - alert: VerdigrisTemplateFails
         expr: verdigris_templates_failing > 0
-        for: 10m
+        for: 2m
         labels:
           severity: warning
         annotations:
           summary: "{{ $value }} templates are failing on {{ $labels.instance }}"
-          description: "Their files may be out of date. `verdigris template status` shows the errors."
+          description: "Their files or proxies are out of date. `verdigris template status` shows the errors."
 
       - alert: VerdigrisAlone
         expr: corro_gossip_members == 0 and on () count(corro_build_info) > 1

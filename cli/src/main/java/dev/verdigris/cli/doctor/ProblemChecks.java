@@ -104,7 +104,7 @@ final class ProblemChecks {
                   text,
                   "start the other nodes, or check gossip.bootstrap, the network and the"
                       + " certificates"));
-      case DISK_FAILING, DISK_NEARLY_FULL, PARKED_VERSIONS ->
+      case DISK_FAILING, DISK_NEARLY_FULL, PARKED_VERSIONS, TEMPLATE_FAILING ->
           List.of(); // other checks give details
       default -> fault(text, "see the node's log and docs/operations/monitoring.md");
     };

@@ -3,15 +3,12 @@ package dev.verdigris.cli.template;
 import dev.verdigris.cli.support.CliCommand;
 import dev.verdigris.cli.support.ListColumn;
 import dev.verdigris.cli.support.ListFormat;
+import dev.verdigris.cli.support.ShellWords;
 import dev.verdigris.client.VerdigrisClient;
 import dev.verdigris.templates.Delays;
 import dev.verdigris.templates.HttpQuerySource;
-import dev.verdigris.templates.LiveTemplate;
 import dev.verdigris.templates.LiveTemplates;
-import dev.verdigris.templates.Renderer;
-import dev.verdigris.templates.Rendering;
 import dev.verdigris.templates.Template;
-import dev.verdigris.templates.TemplateException;
 import dev.verdigris.templates.component.TemplateReply;
 import dev.verdigris.templates.component.TemplatesComponent;
 import java.time.Duration;
@@ -64,8 +61,23 @@ public final class TemplateCommand extends CliCommand implements Callable<Intege
       names = "--command-timeout",
       paramLabel = "SECONDS",
       defaultValue = "60",
-      description = "Terminate CMD after this time (default: ${DEFAULT-VALUE}).")
+      description = "Terminate CMD or the check after this time (default: ${DEFAULT-VALUE}).")
   private int commandSeconds;
+
+  @Option(
+      names = "--command-interval",
+      paramLabel = "MILLIS",
+      defaultValue = "2000",
+      description = "Wait at least this long between two runs of CMD (default: ${DEFAULT-VALUE}).")
+  private int commandIntervalMillis;
+
+  @Option(
+      names = "--check",
+      paramLabel = "COMMAND",
+      description =
+          "Keep a new file only if this command succeeds. It runs with the file in place, or on a"
+              + " temporary file if it contains {candidate}.")
+  private String check = "";
 
   TemplateCommand() {}
 
@@ -76,30 +88,29 @@ public final class TemplateCommand extends CliCommand implements Callable<Intege
       return ExitCode.OK;
     }
     VerdigrisClient api = target().api();
-    var reporter = new TemplateReporter(out(), err(), options().programName());
-    Duration commandTimeout = Duration.ofSeconds(commandSeconds);
-    if (!once) {
-      var delays = new Delays(Duration.ofMillis(minDelayMillis), Duration.ofMillis(maxDelayMillis));
-      try (var live =
-          LiveTemplates.start(
-              templates.stream()
-                  .map(
-                      template ->
-                          new LiveTemplate(
-                              template,
-                              new HttpQuerySource(api, () -> reporter.waiting(template)),
-                              delays,
-                              commandTimeout,
-                              reporter))
-                  .toList())) {
-        live.await();
+    var reporter = new TemplateReporter(out(), err(), options().programName(), !once);
+    try (var live =
+        new LiveTemplates(
+            template -> new HttpQuerySource(api, () -> reporter.waiting(template)), reporter)) {
+      if (once) {
+        return live.runOnce(templates) ? ExitCode.OK : ExitCode.SOFTWARE;
       }
+      live.run(templates);
+      awaitShutdown(live);
+      return ExitCode.OK;
     }
-    boolean succeeded = true;
-    for (Template template : templates) {
-      succeeded &= render(template, api, commandTimeout, reporter);
+  }
+
+  /// Stops the templates on a signal, so that no file stays in place with an unfinished check.
+  private static void awaitShutdown(LiveTemplates live) throws InterruptedException {
+    var hook = new Thread(live::close, "template-shutdown");
+    Runtime.getRuntime().addShutdownHook(hook);
+    try {
+      live.await();
+    } catch (InterruptedException interrupt) {
+      Runtime.getRuntime().removeShutdownHook(hook);
+      throw interrupt;
     }
-    return succeeded ? ExitCode.OK : ExitCode.SOFTWARE;
   }
 
   @Command(
@@ -118,25 +129,6 @@ public final class TemplateCommand extends CliCommand implements Callable<Intege
         "the configuration has no template");
   }
 
-  private static boolean render(
-      Template template, VerdigrisClient api, Duration commandTimeout, TemplateReporter reporter)
-      throws InterruptedException {
-    try {
-      Rendering rendering =
-          new Renderer(
-                  template,
-                  new HttpQuerySource(api, () -> reporter.waiting(template)),
-                  commandTimeout,
-                  line -> reporter.printed(template, line))
-              .render();
-      reporter.rendered(template, rendering);
-      return rendering.command().isSuccess();
-    } catch (TemplateException failure) {
-      reporter.printError(String.valueOf(failure.getMessage()));
-      return false;
-    }
-  }
-
   private List<Template> templates() {
     if (specs.isEmpty() && !options().isCorrosionCompat()) {
       throw usageError("Missing template; specify SRC:DST");
@@ -147,12 +139,15 @@ public final class TemplateCommand extends CliCommand implements Callable<Intege
     if (minDelayMillis < 0 || maxDelayMillis < minDelayMillis) {
       throw usageError("--delay-least must not be negative or greater than --delay-most");
     }
+    if (commandIntervalMillis < 0) {
+      throw usageError("--command-interval must not be negative");
+    }
     var templates = new ArrayList<Template>();
     var targets = new HashSet<>();
     for (String templateSpec : specs) {
       Template template;
       try {
-        template = TemplateSpecParser.parse(templateSpec);
+        template = withOptions(TemplateSpecParser.parse(templateSpec));
       } catch (IllegalArgumentException invalid) {
         throw usageError(invalid.getMessage());
       }
@@ -162,5 +157,16 @@ public final class TemplateCommand extends CliCommand implements Callable<Intege
       templates.add(template);
     }
     return templates;
+  }
+
+  private Template withOptions(Template template) {
+    return new Template(
+        template.source(),
+        template.target(),
+        ShellWords.split(check),
+        template.command(),
+        new Delays(Duration.ofMillis(minDelayMillis), Duration.ofMillis(maxDelayMillis)),
+        Duration.ofSeconds(commandSeconds),
+        Duration.ofMillis(commandIntervalMillis));
   }
 }

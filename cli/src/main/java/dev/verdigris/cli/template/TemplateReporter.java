@@ -1,8 +1,6 @@
 package dev.verdigris.cli.template;
 
 import dev.verdigris.cli.output.InfoLine;
-import dev.verdigris.templates.CommandEnd;
-import dev.verdigris.templates.Rendering;
 import dev.verdigris.templates.Template;
 import dev.verdigris.templates.TemplateListener;
 import java.io.PrintWriter;
@@ -13,32 +11,34 @@ final class TemplateReporter implements TemplateListener {
   private final PrintWriter out;
   private final PrintWriter err;
   private final String program;
+  private final boolean retries;
 
-  TemplateReporter(PrintWriter out, PrintWriter err, String program) {
+  /// @param retries whether a failure will be retried
+  TemplateReporter(PrintWriter out, PrintWriter err, String program, boolean retries) {
     this.out = out;
     this.err = err;
     this.program = program;
+    this.retries = retries;
   }
 
   @Override
-  public synchronized void rendered(Template template, Rendering rendering) {
+  public synchronized void rendered(Template template, boolean isWritten, long bytes) {
     InfoLine.print(
         out,
         program,
-        template.target()
-            + (rendering.isWritten()
-                ? " written, " + rendering.bytes() + " bytes"
-                : " is unchanged"));
-
-    CommandEnd command = rendering.command();
-    if (!command.isSuccess()) {
-      printError("the command for " + template.target() + " " + command.describe());
-    }
+        template.target() + (isWritten ? " written, " + bytes + " bytes" : " is unchanged"));
   }
 
   @Override
-  public void failed(Template template, String reason, Duration retryIn) {
-    printError(reason + "; retrying in " + Math.max(1, retryIn.toSeconds()) + " s");
+  public void failed(
+      Template template, Stage stage, String reason, boolean isRepeated, Duration retryIn) {
+    printError(
+        retries ? reason + "; retrying in " + Math.max(1, retryIn.toSeconds()) + " s" : reason);
+  }
+
+  @Override
+  public void edited(Template template) {
+    printError(template.target() + " was changed by another program and will be restored");
   }
 
   @Override
@@ -51,7 +51,7 @@ final class TemplateReporter implements TemplateListener {
     printError(template.target() + " is not rendered until the node has caught up with its peers");
   }
 
-  synchronized void printError(String message) {
+  private synchronized void printError(String message) {
     err.println("verdigris: " + message);
     err.flush();
   }

@@ -10,14 +10,12 @@ import dev.verdigris.client.Statement;
 import dev.verdigris.client.VerdigrisClient;
 import dev.verdigris.config.Config;
 import dev.verdigris.io.ReservedPort;
-import dev.verdigris.templates.Delays;
 import dev.verdigris.templates.HttpQuerySource;
-import dev.verdigris.templates.LiveTemplate;
-import dev.verdigris.templates.Renderer;
-import dev.verdigris.templates.Rendering;
+import dev.verdigris.templates.LiveTemplates;
 import dev.verdigris.templates.Template;
-import dev.verdigris.templates.TemplateException;
+import dev.verdigris.templates.TemplateGroup;
 import dev.verdigris.templates.TemplateListener;
+import dev.verdigris.templates.TemplateStatus;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -48,7 +46,7 @@ class LiveTemplateTest implements TemplateListener {
   private int port;
   private VerdigrisClient api;
   private Agent agent;
-  private LiveTemplate live;
+  private TemplateGroup live;
   private int renderings;
   private long now;
 
@@ -63,12 +61,11 @@ class LiveTemplateTest implements TemplateListener {
     source = Files.writeString(directory.resolve("t.rhai"), LIST);
     target = directory.resolve("out");
     live =
-        new LiveTemplate(
-            new Template(source, target, List.of()),
-            new HttpQuerySource(api),
-            Delays.DEFAULT,
-            TIMEOUT,
-            this);
+        new TemplateGroup(
+            List.of(TemplateStatus.starting(new Template(source, target, List.of()))),
+            _ -> new HttpQuerySource(api),
+            this,
+            () -> now);
   }
 
   @AfterEach
@@ -99,7 +96,7 @@ class LiveTemplateTest implements TemplateListener {
 
   private void advanceClock(Duration time) throws InterruptedException {
     now += time.toNanos();
-    live.step(now);
+    live.step();
   }
 
   private void awaitOutput(String text) {
@@ -214,21 +211,28 @@ class LiveTemplateTest implements TemplateListener {
             });
   }
 
-  private String renderFromScratch() throws IOException, TemplateException, InterruptedException {
+  private String renderFromScratch() throws IOException, InterruptedException {
     Path other = directory.resolve("fresh");
-    new Renderer(new Template(source, other, List.of()), new HttpQuerySource(api), TIMEOUT, _ -> {})
-        .render();
+    try (var templates = new LiveTemplates(_ -> new HttpQuerySource(api), this)) {
+      templates.runOnce(List.of(new Template(source, other, List.of())));
+    }
     return Files.readString(other);
   }
 
   @Override
-  public void rendered(Template template, Rendering rendering) {
+  public void rendered(Template template, boolean isWritten, long bytes) {
     renderings++;
   }
 
   @Override
-  public void failed(Template template, String reason, Duration retryIn) {
+  public void failed(
+      Template template, Stage stage, String reason, boolean isRepeated, Duration retryIn) {
     failures.add(reason);
+  }
+
+  @Override
+  public void edited(Template template) {
+    failures.add("edited");
   }
 
   @Override

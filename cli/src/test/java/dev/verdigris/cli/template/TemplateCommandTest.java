@@ -133,6 +133,31 @@ class TemplateCommandTest {
   }
 
   @Test
+  void laterRunRepeatsFailedCommandUntilItSucceeds() throws IOException {
+    Path template = Files.writeString(directory.resolve("a.rhai"), "text");
+    String spec = template + ":" + directory + "/a:test -e " + directory + "/running";
+
+    assertThat(cli.execute("template", "-o", "--api-addr=" + api, spec)).isEqualTo(1);
+    assertThat(cli.execute("template", "-o", "--api-addr=" + api, spec)).isEqualTo(1);
+    Files.createFile(directory.resolve("running"));
+    assertThat(cli.execute("template", "-o", "--api-addr=" + api, spec)).isZero();
+  }
+
+  @Test
+  void checkKeepsRejectedContentOutOfTheFile() throws IOException {
+    render("good");
+    String spec = Files.writeString(directory.resolve("t.rhai"), "bad") + ":" + directory + "/out";
+
+    assertThat(
+            cli.execute(
+                "template", "-o", "--api-addr=" + api, "--check=grep -q good {candidate}", spec))
+        .isEqualTo(1);
+
+    assertThat(output()).isEqualTo("good");
+    assertThat(cli.err()).contains("the check for " + directory + "/out ended with exit status 1");
+  }
+
+  @Test
   void queryErrorHasSourcePositionAndCanBeCaught() throws IOException {
     render("kept");
 

@@ -61,6 +61,9 @@ public enum ProblemCode {
   /// A query that defines services has no result, so lookups of those services fail.
   SQL_SERVICES_FAILING(false),
 
+  /// A template's file, or the program that loads it, is out of date.
+  TEMPLATE_FAILING(false),
+
   /// Services of another region are skipped, or the tables for regions cannot be used.
   REGIONS_INCOMPLETE(false),
 

@@ -21,8 +21,9 @@ import dev.verdigris.node.status.NodeProblem;
 import dev.verdigris.node.status.ProblemCode;
 import dev.verdigris.store.Deadline;
 import dev.verdigris.templates.HttpQuerySource;
-import dev.verdigris.templates.Renderer;
+import dev.verdigris.templates.LiveTemplates;
 import dev.verdigris.templates.Template;
+import dev.verdigris.templates.TemplateListener;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -348,12 +349,10 @@ class HealthProblemsTest {
       Future<?> command =
           threads.submit(
               () ->
-                  new Renderer(
-                          new Template(source, overHttp, List.of()),
-                          new HttpQuerySource(api(empty), () -> waiting.complete(true)),
-                          Duration.ofSeconds(1),
-                          _ -> {})
-                      .render());
+                  new LiveTemplates(
+                          _ -> new HttpQuerySource(api(empty), () -> waiting.complete(true)),
+                          new TemplateListener() {})
+                      .runOnce(List.of(new Template(source, overHttp, List.of()))));
       try {
         eventually().until(waiting::isDone);
         assertThatThrownBy(() -> new ApiRows(api(empty)).query(Statement.of("SELECT 1")))

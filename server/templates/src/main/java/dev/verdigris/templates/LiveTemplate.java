@@ -2,123 +2,206 @@ package dev.verdigris.templates;
 
 import dev.verdigris.net.FailureReason;
 import dev.verdigris.node.files.FileWatcher;
+import dev.verdigris.templates.Target.Failure;
+import dev.verdigris.templates.TemplateListener.Stage;
+import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
-/// Keeps a template's output file up to date as its rows and its source file change.
-///
-/// After a failure, the last good file stays in place and the rendering is retried until it
-/// succeeds. This covers an unreachable node, an invalid template, a full disk and a failing
-/// command.
-public final class LiveTemplate implements AutoCloseable {
-  /// The interval at which the template file is checked for changes.
-  private static final Duration SOURCE_POLL_INTERVAL = Duration.ofMillis(500);
+/// One template of a [TemplateGroup]: watches its rows, source and output file, decides when it must
+/// be rendered, and reports its state. Confined to the group's thread, except for [#status].
+final class LiveTemplate implements AutoCloseable {
+  /// The interval at which the source and the output file are checked for changes.
+  static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
   /// The interval at which queries that cannot be watched are run again.
-  static final Duration UNWATCHED_QUERY_INTERVAL = Duration.ofMinutes(1);
+  private static final Duration UNWATCHED_QUERY_INTERVAL = Duration.ofMinutes(1);
+
+  /// The limit of the backoff for a command that changes its own file. It succeeds each time, so every
+  /// retry is a reload.
+  private static final Duration SELF_EDIT_RETRY_LONGEST = Duration.ofHours(1);
 
   private final Template template;
   private final TemplateListener listener;
   private final Renderer renderer;
+  private final Target target;
   private final TemplateSubscriptions subscriptions;
-  private FileWatcher source;
   private final RenderDebouncer debouncer;
-  private final Semaphore changeSignal = new Semaphore(0);
-  private boolean hasRendered;
+  private final AtomicBoolean haveRowsChanged = new AtomicBoolean();
+  private FileWatcher source;
   private long sourcePolledAt;
+  private boolean hasStarted;
+  private boolean isRenderingUnreported;
+  private Failure.@Nullable Kind lastFailure;
+  private volatile TemplateStatus status;
 
-  /// @param commandTimeout the time after which the template's command is terminated
-  public LiveTemplate(
-      Template template,
-      QuerySource node,
-      Delays delays,
-      Duration commandTimeout,
-      TemplateListener listener) {
-    this.template = template;
+  /// @param initial has the template, and its statistics so far
+  /// @param wake called on any thread when rows have changed
+  LiveTemplate(TemplateStatus initial, QuerySource node, TemplateListener listener, Runnable wake) {
+    this.template = initial.template();
+    this.status = initial;
     this.listener = listener;
-    this.renderer =
-        new Renderer(template, node, commandTimeout, line -> listener.printed(template, line));
-    this.subscriptions = new TemplateSubscriptions(node, changeSignal::release);
+    this.renderer = new Renderer(template.source(), node, line -> listener.printed(template, line));
+    this.target = new Target(template);
+    this.subscriptions =
+        new TemplateSubscriptions(
+            node,
+            () -> {
+              haveRowsChanged.set(true);
+              wake.run();
+            });
     this.source = new FileWatcher(List.of(template.source()));
-    this.debouncer = new RenderDebouncer(delays, RandomGenerator.getDefault());
+    this.debouncer = new RenderDebouncer(template.delays(), RandomGenerator.getDefault());
   }
 
-  /// Runs until the thread is interrupted, then closes all subscriptions.
-  public void run() {
-    try (this) {
-      while (true) {
-        long wait = step(System.nanoTime());
-        if (changeSignal.tryAcquire(wait, TimeUnit.NANOSECONDS)) {
-          changeSignal.release(); // restores the permit for the next step, which drains them all
-        }
+  Template template() {
+    return template;
+  }
+
+  Target target() {
+    return target;
+  }
+
+  /// May be called on any thread, also while the group waits for a command.
+  TemplateStatus status() {
+    boolean isOutdated = haveRowsChanged.get();
+    return isOutdated ? status.pending() : status;
+  }
+
+  /// Notes the changes of the rows, the source and the output file.
+  void poll(long now) {
+    if (haveRowsChanged.get() || pollSource(now)) {
+      status = status.pending();
+      haveRowsChanged.set(false);
+      if (subscriptions.takeLost()) {
+        // Backs off, because the node may drop the query again.
+        debouncer.recordFailure(now, RenderDebouncer.RETRY_LONGEST);
+      } else {
+        debouncer.recordChange(now);
       }
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
     }
-  }
-
-  /// Performs any work that is due. Intended for callers with their own clock; others use [#run].
-  ///
-  /// @param now a monotonic time in nanoseconds
-  /// @return the nanoseconds until the next step, unless a row changes first
-  public long step(long now) throws InterruptedException {
-    boolean rowsChanged = changeSignal.drainPermits() > 0;
-    if (subscriptions.takeLost()) {
-      debouncer.recordFailure(now); // backs off, because the node may drop the query again
-    } else if (rowsChanged || pollSource(now)) {
-      debouncer.recordChange(now);
+    if (target.pollForEdit()) {
+      status = status.pending();
+      listener.edited(template);
+      debouncer.scheduleWithin(now, Duration.ZERO);
     }
-    if (!hasRendered || debouncer.waitNanos(now) <= 0) {
-      hasRendered = true;
-      render(now);
-    }
-    return Math.clamp(debouncer.waitNanos(now), 0, SOURCE_POLL_INTERVAL.toNanos());
   }
 
   private boolean pollSource(long now) {
-    if (now - sourcePolledAt < SOURCE_POLL_INTERVAL.toNanos()) {
+    if (now - sourcePolledAt < POLL_INTERVAL.toNanos()) {
       return false;
     }
     sourcePolledAt = now;
     return source.pollForChange();
   }
 
-  /// Returns the number of live queries that are being watched.
-  public int subscriptionCount() {
-    return subscriptions.count();
+  /// Returns the time until the next rendering; 0 or less if it is due.
+  long waitNanos(long now) {
+    return hasStarted ? debouncer.waitNanos(now) : 0;
   }
 
-  private void render(long now) throws InterruptedException {
+  /// Returns whether a change waits for its quiet period.
+  boolean hasChange() {
+    return debouncer.hasChange();
+  }
+
+  /// Returns whether the command has rejected the latest content.
+  boolean isRejectedByCommand() {
+    return target.failure() instanceof Failure failure
+        && failure.kind() == Failure.Kind.REJECTED_BY_COMMAND;
+  }
+
+  /// Runs the template. Returns null if that fails.
+  ///
+  /// @param subscribes whether to watch the template's queries
+  @Nullable Content render(long now, boolean subscribes) throws InterruptedException {
     debouncer.recordStart();
     source = new FileWatcher(List.of(template.source()));
     subscriptions.begin();
     try {
-      Rendering rendering = renderer.render(subscriptions::subscribe);
-      subscriptions.keepOnly(rendering.queries());
-      if (rendering.command().isSuccess()) {
-        debouncer.recordSuccess();
-      } else {
-        debouncer.recordFailure(now);
+      if (!hasStarted) {
+        hasStarted = true;
+        target.recover();
       }
+      Rendering rendering = renderer.render(subscribes ? subscriptions::subscribe : _ -> {});
+      subscriptions.keepOnly(rendering.queries());
       if (subscriptions.isIncomplete()) {
         debouncer.scheduleWithin(now, UNWATCHED_QUERY_INTERVAL);
       }
-      listener.rendered(template, rendering);
+      status = status.rendered(rendering.content().digest().size(), rendering.queries().size());
+      isRenderingUnreported = true;
+      return rendering.content();
+    } catch (IOException failure) {
+      target.fail(Failure.Kind.NOT_PLACED, failure);
     } catch (TemplateException failure) {
-      if (Thread.currentThread().isInterrupted()) {
+      if (Thread.interrupted()) {
         throw new InterruptedException(); // the failure was caused by the interrupt
       }
-      listener.failed(template, FailureReason.of(failure), debouncer.recordFailure(now));
+      target.fail(Failure.Kind.NOT_PLACED, FailureReason.of(failure));
     } catch (RuntimeException bug) {
-      // A bug must not affect other templates or the node that this template may run in.
-      listener.failed(
-          template,
-          template.source() + ": this is a bug in verdigris: " + bug,
-          debouncer.recordFailure(now));
+      recordBug(bug);
     }
+    return null;
+  }
+
+  /// A bug must not affect other templates or the node that this template may run in.
+  void recordBug(RuntimeException bug) {
+    target.fail(
+        Failure.Kind.NOT_PLACED, template.source() + ": this is a bug in verdigris: " + bug);
+  }
+
+  /// Shows that the template is about to wait for a check or a command.
+  void markPending() {
+    status = status.pending();
+  }
+
+  /// Reports what has happened to the target, and schedules a retry if something has failed.
+  void conclude(long now) {
+    Instant time = Instant.now();
+    Failure failure = target.failure();
+    boolean isWritten = target.takeWritten() && isRenderingUnreported;
+    if (isWritten) {
+      status = status.written(time);
+    }
+    if (isRenderingUnreported && (failure == null || failure.kind().isContentInPlace())) {
+      listener.rendered(template, isWritten, status.bytes());
+    }
+    isRenderingUnreported = false;
+    if (target.takeNewFailure() && failure != null) {
+      Duration retryIn = scheduleRetry(now, failure.kind());
+      boolean isRepeated =
+          status.problem() instanceof TemplateStatus.Problem before
+              && before.reason().equals(failure.message());
+      status = status.failing(failure.message(), time, time.plus(retryIn));
+      Stage stage = failure.kind() == Failure.Kind.NOT_PLACED ? Stage.FILE : Stage.COMMAND;
+      listener.failed(template, stage, failure.message(), isRepeated, retryIn);
+    } else if (failure == null && !target.awaitsCommand()) {
+      debouncer.resetBackoff();
+      lastFailure = null;
+      status = hasChange() ? status.current(time).pending() : status.current(time);
+    } else {
+      status = status.pending();
+    }
+  }
+
+  private Duration scheduleRetry(long now, Failure.Kind kind) {
+    if (kind == Failure.Kind.REJECTED_BY_COMMAND && lastFailure == Failure.Kind.NOT_LOADED) {
+      debouncer.resetBackoff(); // the proxy may just have started between the two runs
+    }
+    lastFailure = kind;
+    return debouncer.recordFailure(
+        now,
+        kind == Failure.Kind.CHANGED_DURING_COMMAND
+            ? SELF_EDIT_RETRY_LONGEST
+            : RenderDebouncer.RETRY_LONGEST);
+  }
+
+  int subscriptionCount() {
+    return subscriptions.count();
   }
 
   @Override

@@ -1,44 +1,101 @@
 package dev.verdigris.templates;
 
 import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
 
-/// Runs several live templates, each on its own thread, so that one waiting for its node or command
-/// does not delay the others.
+/// Runs templates, with a thread for each [TemplateGroup], so that a group that waits for its node or
+/// command does not delay the files of the others. Thread-safe.
 public final class LiveTemplates implements AutoCloseable {
-  /// How long to wait for blocked templates to stop.
-  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
+  /// Long enough for a running command to finish or be terminated.
+  private static final Duration STOP_TIMEOUT = Command.GRACE.multipliedBy(2).plusSeconds(1);
 
-  private final List<Thread> threads;
+  private record Running(TemplateGroup group, Thread thread) {}
 
-  private LiveTemplates(List<Thread> threads) {
-    this.threads = threads;
+  private final Function<Template, QuerySource> nodes;
+  private final TemplateListener listener;
+  private volatile Map<List<Template>, Running> running = Map.of();
+
+  public LiveTemplates(Function<Template, QuerySource> nodes, TemplateListener listener) {
+    this.nodes = nodes;
+    this.listener = listener;
   }
 
-  /// Starts a thread for each template.
-  public static LiveTemplates start(List<LiveTemplate> templates) {
-    return new LiveTemplates(
-        templates.stream()
-            .map(template -> Thread.ofPlatform().daemon().name("template").start(template::run))
-            .toList());
+  /// Updates each file once on the calling thread, and runs the commands that are due.
+  ///
+  /// @return whether all templates are current
+  public boolean runOnce(List<Template> templates) throws InterruptedException {
+    boolean areCurrent = true;
+    for (List<Template> members : TemplateGroup.partition(templates)) {
+      try (TemplateGroup group = createGroup(members, Map.of())) {
+        areCurrent &= group.runOnce();
+      }
+    }
+    return areCurrent;
   }
 
-  /// Blocks until the calling thread is interrupted.
+  /// Replaces the running templates. Groups that have not changed are not disturbed.
+  public synchronized void run(List<Template> templates) {
+    List<List<Template>> wanted = TemplateGroup.partition(templates);
+    var obsolete = new HashMap<>(running);
+    wanted.forEach(obsolete::remove);
+    stop(obsolete.values());
+
+    Map<Template, TemplateStatus> before = status();
+    var next = new HashMap<>(running);
+    next.keySet().retainAll(wanted);
+    for (List<Template> members : wanted) {
+      if (!next.containsKey(members)) {
+        TemplateGroup group = createGroup(members, before);
+        Thread thread = Thread.ofPlatform().daemon().name("template").start(group::run);
+        next.put(members, new Running(group, thread));
+      }
+    }
+    running = Map.copyOf(next);
+  }
+
+  private TemplateGroup createGroup(List<Template> members, Map<Template, TemplateStatus> before) {
+    return new TemplateGroup(
+        members.stream()
+            .map(template -> before.getOrDefault(template, TemplateStatus.starting(template)))
+            .toList(),
+        nodes,
+        listener,
+        System::nanoTime);
+  }
+
+  /// Returns the state of the running templates. Does not block.
+  public Map<Template, TemplateStatus> status() {
+    var all = new HashMap<Template, TemplateStatus>();
+    for (Running each : running.values()) {
+      each.group().status().forEach(status -> all.put(status.template(), status));
+    }
+    return all;
+  }
+
+  /// Blocks until the templates are closed or the calling thread is interrupted.
   public void await() throws InterruptedException {
-    for (Thread thread : threads) {
-      thread.join();
+    for (Running each : running.values()) {
+      each.thread().join();
     }
   }
 
   /// Stops all templates. A file that is being written is replaced completely or not at all.
   @Override
   public void close() {
-    threads.forEach(Thread::interrupt);
+    run(List.of());
+  }
+
+  private static void stop(Collection<Running> groups) {
+    groups.forEach(each -> each.thread().interrupt());
     long deadline = System.nanoTime() + STOP_TIMEOUT.toNanos();
     boolean wasInterrupted = Thread.interrupted();
-    for (Thread thread : threads) {
+    for (Running each : groups) {
       try {
-        thread.join(Duration.ofNanos(Math.max(1, deadline - System.nanoTime())));
+        each.thread().join(Duration.ofNanos(Math.max(1, deadline - System.nanoTime())));
       } catch (InterruptedException _) {
         wasInterrupted = true;
       }

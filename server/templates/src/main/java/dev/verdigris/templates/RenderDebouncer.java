@@ -29,6 +29,11 @@ final class RenderDebouncer {
     lastChange = now;
   }
 
+  /// Returns whether a change waits to be rendered.
+  boolean hasChange() {
+    return lastChange != NEVER;
+  }
+
   /// Returns the time until the next rendering; 0 or less if it is due.
   long waitNanos(long now) {
     long settled =
@@ -47,20 +52,22 @@ final class RenderDebouncer {
     nextRenderAt = NEVER;
   }
 
-  void recordSuccess() {
+  void resetBackoff() {
     retryNanos = RETRY_FIRST.toNanos();
   }
 
+  /// @param longest the limit of the backoff
   /// @return the delay before the retry, unless something changes first
-  Duration recordFailure(long now) {
+  Duration recordFailure(long now, Duration longest) {
+    long backoff = Math.min(retryNanos, longest.toNanos());
     // The jitter keeps templates that wait for the same node from retrying simultaneously.
-    long pause = retryNanos / 2 + random.nextLong(retryNanos / 2);
-    retryNanos = Math.min(2 * retryNanos, RETRY_LONGEST.toNanos());
+    long pause = backoff / 2 + random.nextLong(backoff / 2);
+    retryNanos = 2 * backoff;
     nextRenderAt = now + pause;
     return Duration.ofNanos(pause);
   }
 
-  /// Schedules a rendering after at most `pause`, for data whose changes are not reported.
+  /// Schedules a rendering after at most `pause`, even if no change is reported.
   void scheduleWithin(long now, Duration pause) {
     nextRenderAt = Math.min(nextRenderAt, now + pause.toNanos());
   }

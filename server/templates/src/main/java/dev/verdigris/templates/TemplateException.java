@@ -10,7 +10,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
 /// Thrown when a template could not be rendered. Its output file is unchanged.
-public final class TemplateException extends Exception {
+final class TemplateException extends Exception {
   private static final long serialVersionUID = 1;
 
   TemplateException(Path file, ScriptException failure) {
@@ -22,14 +22,17 @@ public final class TemplateException extends Exception {
   }
 
   TemplateException(Path file, IOException failure) {
-    super(
-        switch (failure) {
-          case NoSuchFileException absent -> "no such file: " + absent.getFile();
-          case AccessDeniedException denied -> "permission denied: " + denied.getFile();
-          case CharacterCodingException _ -> file + " is not UTF-8";
-          case FileSystemException fileFailure -> String.valueOf(fileFailure.getMessage());
-          default -> file + ": " + FailureReason.of(failure);
-        },
-        failure);
+    super(describe(file, failure), failure);
+  }
+
+  /// Describes a failure to read or write `file`.
+  static String describe(Path file, IOException failure) {
+    return switch (failure) {
+      case NoSuchFileException absent -> "no such file: " + absent.getFile();
+      case AccessDeniedException denied -> "permission denied: " + denied.getFile();
+      case CharacterCodingException _ -> file + " is not UTF-8";
+      case FileSystemException fileFailure -> String.valueOf(fileFailure.getMessage());
+      default -> file + ": " + FailureReason.of(failure);
+    };
   }
 }

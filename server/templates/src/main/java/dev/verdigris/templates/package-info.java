@@ -1,10 +1,9 @@
-/// Renders files from templates and a node's rows, and runs a command after each change. The
-/// template language is in `dev.verdigris.script`. Start with `LiveTemplate.step`, then
-/// `Renderer.render`.
+/// Keeps files equal to what their templates render from a node's rows, and the programs that read
+/// them up to date. The template language is in `dev.verdigris.script`. Start with
+/// `TemplateGroup.step`, then `Installer`. See `docs/design/templates.md`.
 ///
-/// Each template has one thread, which blocks on the node, the disk and the command. Each live
-/// query has a virtual thread. See `docs/guides/templates.md`, and rename(2) and fsync(2) for the
-/// crash guarantees.
+/// The templates that share a command have one thread, which owns their state and blocks on the
+/// node, the disk and the command. Each live query has a virtual thread.
 @NullMarked
 package dev.verdigris.templates;
 

@@ -1,6 +1,7 @@
 package dev.verdigris.templates;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,15 +16,45 @@ class CommandTest {
   @TempDir private Path directory;
 
   private CommandEnd run(Duration limit, String... command) throws InterruptedException {
+    List<String> words = List.of(command);
     return Command.run(
-        new Template(Path.of("a.rhai"), directory.resolve("a.conf"), List.of(command)), limit);
+        words, new Template(Path.of("a.rhai"), directory.resolve("a.conf"), words), limit);
   }
 
   @Test
-  void reportsExitStatus() throws InterruptedException {
-    assertThat(run(LONG, "sh", "-c", "exit 3")).isEqualTo(new CommandEnd.Exited(3));
+  void reportsExitStatusAndErrorOutputAsOneLine() throws InterruptedException {
+    assertThat(run(LONG, "sh", "-c", "printf 'bad\\n\\033line 3\\n' >&2; exit 3"))
+        .isEqualTo(new CommandEnd.Exited(3, "bad line 3"));
     assertThat(run(LONG, "true").isSuccess()).isTrue();
-    assertThat(run(LONG)).isEqualTo(new CommandEnd.None());
+  }
+
+  @Test
+  void longErrorOutputIsCutAtItsBeginning() throws InterruptedException {
+    assertThat(run(LONG, "sh", "-c", "seq 1000 >&2; exit 1").describe())
+        .startsWith("ended with exit status 1: ...")
+        .endsWith("999 1000")
+        .hasSizeLessThan(ErrorOutput.SUMMARY_CHARACTERS_MAX + 50);
+  }
+
+  @Test
+  void backgroundProcessNeitherDelaysTheCommandNorDiesOfItsErrorOutput() throws Exception {
+    String script =
+        "cd \"$0\"; mkfifo go; (read x <go; echo late >&2 && touch survived) >/dev/null &";
+
+    assertThat(run(LONG, "sh", "-c", script, directory.toString()).isSuccess()).isTrue();
+
+    Files.writeString(directory.resolve("go"), "\n");
+    await().until(() -> Files.exists(directory.resolve("survived")));
+  }
+
+  @Test
+  void recognizesPathVariablesInArgumentsAndScripts() throws Exception {
+    String script = Files.writeString(directory.resolve("s"), "cp $VERDIGRIS_TARGET /x").toString();
+
+    assertThat(Command.usesPaths(List.of("sh", "-c", "echo $VERDIGRIS_TEMPLATE"))).isTrue();
+    assertThat(Command.usesPaths(List.of(script))).isTrue();
+    assertThat(Command.usesPaths(List.of("sh", "-c", "true && " + script + " -v"))).isTrue();
+    assertThat(Command.usesPaths(List.of("sh", "-c", "nginx -s reload"))).isFalse();
   }
 
   @Test
@@ -49,7 +80,7 @@ class CommandTest {
   void timeoutTerminatesCommandAndDescendants() throws InterruptedException {
     CommandEnd outcome = run(Duration.ofMillis(200), "sh", "-c", "tail -f /dev/null & wait");
 
-    assertThat(outcome).isEqualTo(new CommandEnd.TimedOut(Duration.ofMillis(200)));
+    assertThat(outcome).isEqualTo(new CommandEnd.TimedOut(Duration.ofMillis(200), ""));
     assertThat(
             ProcessHandle.current()
                 .descendants()

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
@@ -18,7 +17,11 @@ class OutputFileTest {
   @TempDir private Path directory;
 
   private static boolean write(Path file, String content) throws IOException {
-    return new OutputFile(file).write(content.getBytes(StandardCharsets.UTF_8), true);
+    var target = new Target(new Template(Path.of("t.rhai"), file, List.of()));
+    if (target.begin(Content.of(content))) {
+      target.write(Content.of(content));
+    }
+    return target.takeWritten();
   }
 
   private List<String> names() throws IOException {
@@ -64,17 +67,20 @@ class OutputFileTest {
         .as("readers with the file open keep the old content")
         .isNotEqualTo(identity);
     assertThat(names()).containsExactly(".x.conf.previous", "x.conf");
-    assertThat(new OutputFile(file).previous()).hasContent("old");
+    assertThat(directory.resolve(".x.conf.previous")).hasContent("old");
   }
 
   @Test
-  void rejectedContentDoesNotOverwriteSavedContent() throws IOException {
-    Path file = Files.writeString(directory.resolve("x.conf"), "good");
-    write(file, "refused");
+  void deletedFileReturnsWithItsMode() throws IOException {
+    Path file = Files.writeString(directory.resolve("x.conf"), "old");
+    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+    write(file, "secret");
+    Files.delete(file);
 
-    new OutputFile(file).write("next".getBytes(StandardCharsets.UTF_8), false);
+    write(file, "secret");
 
-    assertThat(new OutputFile(file).previous()).hasContent("good");
+    assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+        .isEqualTo("rw-------");
   }
 
   @Test

@@ -49,20 +49,21 @@ class RenderDebouncerTest {
   void backsOffAfterFailuresAndResetsOnSuccess() {
     long last = 0;
     for (int i = 0; i < 10; i++) {
-      long pause = debouncer.recordFailure(0).toMillis();
+      long pause = debouncer.recordFailure(0, RenderDebouncer.RETRY_LONGEST).toMillis();
       assertThat(pause).isBetween(last / 2, 60_000L);
       last = pause;
     }
     assertThat(last).isGreaterThanOrEqualTo(30_000);
 
-    debouncer.recordSuccess();
-    assertThat(debouncer.recordFailure(0)).isLessThanOrEqualTo(RenderDebouncer.RETRY_FIRST);
+    debouncer.resetBackoff();
+    assertThat(debouncer.recordFailure(0, RenderDebouncer.RETRY_LONGEST))
+        .isLessThanOrEqualTo(RenderDebouncer.RETRY_FIRST);
   }
 
   @Test
   void changeBypassesRetryBackoff() {
     for (int i = 0; i < 10; i++) {
-      debouncer.recordFailure(0);
+      debouncer.recordFailure(0, RenderDebouncer.RETRY_LONGEST);
     }
     debouncer.recordChange(0);
 

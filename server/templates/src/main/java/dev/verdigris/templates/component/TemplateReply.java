@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /// One template in the reply to [TemplatesComponent#STATUS]. Times are in ISO 8601.
 ///
-/// @param state `starting`, `current` or `failing`
+/// @param state `starting`, `pending`, `current` or `failing`
 /// @param written how often the file has changed
 public record TemplateReply(
     String source,

@@ -8,184 +8,123 @@ import dev.verdigris.component.Metric;
 import dev.verdigris.config.TemplatesConfig;
 import dev.verdigris.node.runtime.NodeContext;
 import dev.verdigris.node.status.LocalView.Requirement;
+import dev.verdigris.node.status.NodeProblem;
+import dev.verdigris.node.status.ProblemCode;
 import dev.verdigris.templates.Delays;
-import dev.verdigris.templates.LiveTemplate;
 import dev.verdigris.templates.LiveTemplates;
-import dev.verdigris.templates.Rendering;
 import dev.verdigris.templates.Template;
-import dev.verdigris.templates.TemplateListener;
-import java.lang.System.Logger.Level;
+import dev.verdigris.templates.TemplateStatus;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/// Renders the configured templates whenever their rows change, and tracks the state of each.
-public final class TemplatesComponent implements Component<TemplatesConfig>, TemplateListener {
+/// Runs the configured templates, and reports their state.
+public final class TemplatesComponent implements Component<TemplatesConfig> {
   /// The admin request for the state of all templates.
   public static final AdminRequest STATUS = AdminRequest.named("Templates", "Status");
 
-  private static final System.Logger LOG = Component.logger(TemplatesComponent.class);
-
-  /// @param checkedAt when the file was last known to be up to date
-  /// @param problem the current error; null if there is none
-  /// @param retryAt the time of the next retry, if the template failed
-  private record State(
-      long written,
-      @Nullable Instant writtenAt,
-      @Nullable Instant checkedAt,
-      int bytes,
-      int queries,
-      @Nullable String problem,
-      @Nullable Instant retryAt) {
-    static final State NEW = new State(0, null, null, 0, 0, null, null);
-  }
+  /// How long a template may fail before that is a problem of the node. A proxy often starts a few
+  /// seconds after the node.
+  private static final Duration FAILURE_GRACE = Duration.ofSeconds(10);
 
   private final ComponentContext context;
   private final TemplatesConfig initial;
-  private final Map<Template, State> states = new ConcurrentHashMap<>();
-  private final AtomicLong written = new AtomicLong();
-  private List<Template> templates = List.of(); // guarded by this, as is the next field
-  private @Nullable LiveTemplates live;
+  private final TemplateLog log = new TemplateLog();
+  private volatile List<Template> templates = List.of();
 
-  /// The templates that wait for the node to catch up, because they would render too few rows.
-  private @Nullable TemplatesConfig pending; // guarded by this
+  /// Null until the node has caught up, because the templates would render too few rows.
+  private volatile @Nullable LiveTemplates live;
+
+  private boolean isStopped; // guarded by this
 
   TemplatesComponent(ComponentContext context, TemplatesConfig initial) {
     this.context = context;
     this.initial = initial;
+    context.node().problems().addSource(this::problems);
   }
 
   @Override
   public void start() {
     reload(initial);
-    context.node().catchUp().whenReady(this::renderPending);
-    context.node().catchUp().whenCaughtUp(this::renderPending);
+    context.node().catchUp().whenReady(this::runTemplates);
+    context.node().catchUp().whenCaughtUp(this::runTemplates);
   }
 
   /// Replaces the running templates with the configured ones.
   @Override
   public synchronized void reload(TemplatesConfig config) {
-    stop();
     templates = config.entries().stream().map(TemplatesComponent::template).toList();
-    states.keySet().retainAll(templates);
-    templates.forEach(template -> states.putIfAbsent(template, State.NEW));
-    pending = templates.isEmpty() ? null : config;
-    renderPending();
+    runTemplates();
   }
 
-  private synchronized void renderPending() {
-    TemplatesConfig config = pending;
-    if (config == null || !context.node().view().meets(Requirement.ONCE_COMPLETE)) {
-      return;
-    }
-    pending = null;
+  private synchronized void runTemplates() {
     NodeContext node = context.node();
-    var source =
-        new InProcessQuerySource(node.store(), node.liveQueries(), context.clientObserver());
-    live =
-        LiveTemplates.start(
-            config.entries().stream()
-                .map(
-                    entry ->
-                        new LiveTemplate(
-                            template(entry),
-                            source,
-                            new Delays(entry.delayLeast(), entry.delayMost()),
-                            entry.commandTimeout(),
-                            this))
-                .toList());
+    LiveTemplates started = live;
+    if (started == null) {
+      if (templates.isEmpty() || !node.view().meets(Requirement.ONCE_COMPLETE)) {
+        return;
+      }
+      var source =
+          new InProcessQuerySource(node.store(), node.liveQueries(), context.clientObserver());
+      started = new LiveTemplates(_ -> source, log);
+      live = started;
+    }
+    started.run(isStopped ? List.of() : templates);
   }
 
   private static Template template(TemplatesConfig.Entry entry) {
-    return new Template(entry.source(), entry.target(), entry.command());
-  }
-
-  @Override
-  public void rendered(Template template, Rendering rendering) {
-    Instant now = Instant.now();
-    String problem =
-        rendering.command().isSuccess() ? null : "the command " + rendering.command().describe();
-    State before = states.getOrDefault(template, State.NEW);
-    boolean isWritten = rendering.isWritten();
-    states.replace(
-        template,
-        new State(
-            before.written() + (isWritten ? 1 : 0),
-            isWritten ? now : before.writtenAt(),
-            now,
-            rendering.bytes(),
-            rendering.queries().size(),
-            problem,
-            null));
-    if (isWritten) {
-      written.incrementAndGet();
-      LOG.log(
-          Level.INFO,
-          "template written file={0} bytes={1}",
-          template.target(),
-          Integer.toString(rendering.bytes()));
-    }
-    if (problem != null && (isWritten || !problem.equals(before.problem()))) {
-      LOG.log(
-          Level.ERROR,
-          "template command failed, will retry file={0} reason={1}",
-          template.target(),
-          problem);
-    }
-  }
-
-  @Override
-  public void failed(Template template, String reason, Duration retryIn) {
-    State before = states.getOrDefault(template, State.NEW);
-    states.replace(
-        template,
-        new State(
-            before.written(),
-            before.writtenAt(),
-            before.checkedAt(),
-            before.bytes(),
-            before.queries(),
-            reason,
-            Instant.now().plus(retryIn)));
-    if (!Objects.equals(before.problem(), reason)) {
-      LOG.log(
-          Level.ERROR,
-          "template rendering failed, will retry file={0} reason={1}",
-          template.target(),
-          reason);
-    }
-  }
-
-  @Override
-  public void printed(Template template, String line) {
-    LOG.log(Level.INFO, "template printed source={0} text={1}", template.source(), line);
+    return new Template(
+        entry.source(),
+        entry.target(),
+        entry.check(),
+        entry.command(),
+        new Delays(entry.delayLeast(), entry.delayMost()),
+        entry.commandTimeout(),
+        entry.commandInterval());
   }
 
   /// Returns the status of each template, in configuration order.
-  private synchronized List<TemplateReply> status() {
+  private List<TemplateStatus> status() {
+    LiveTemplates started = live;
+    Map<Template, TemplateStatus> running = started == null ? Map.of() : started.status();
     return templates.stream()
-        .map(template -> describe(template, states.getOrDefault(template, State.NEW)))
+        .map(template -> running.getOrDefault(template, TemplateStatus.starting(template)))
         .toList();
   }
 
-  private static TemplateReply describe(Template template, State state) {
+  private List<NodeProblem> problems() {
+    var problems = new ArrayList<NodeProblem>();
+    for (TemplateStatus status : status()) {
+      TemplateStatus.Problem problem = status.problem();
+      if (problem != null && problem.since().plus(FAILURE_GRACE).isBefore(Instant.now())) {
+        problems.add(
+            new NodeProblem(
+                ProblemCode.TEMPLATE_FAILING,
+                problem.since(),
+                "the template " + status.template().source() + " fails: " + problem.reason()));
+      }
+    }
+    return problems;
+  }
+
+  private static TemplateReply describe(TemplateStatus status) {
+    TemplateStatus.Problem problem = status.problem();
     return new TemplateReply(
-        template.source().toString(),
-        template.target().toString(),
-        state.problem() != null ? "failing" : state.checkedAt() == null ? "starting" : "current",
-        state.problem(),
-        text(state.retryAt()),
-        text(state.checkedAt()),
-        text(state.writtenAt()),
-        state.written(),
-        state.bytes(),
-        state.queries());
+        status.template().source().toString(),
+        status.template().target().toString(),
+        status.state().name().toLowerCase(Locale.ROOT),
+        problem == null ? null : problem.reason(),
+        problem == null ? null : text(problem.retryAt()),
+        text(status.checkedAt()),
+        text(status.writtenAt()),
+        status.written(),
+        status.bytes(),
+        status.queries());
   }
 
   private static @Nullable String text(@Nullable Instant time) {
@@ -194,29 +133,33 @@ public final class TemplatesComponent implements Component<TemplatesConfig>, Tem
 
   @Override
   public List<AdminRoute<?>> adminRoutes() {
-    return List.of(AdminRoute.of(STATUS, (_, replies) -> replies.sendArray(status())));
+    return List.of(
+        AdminRoute.of(
+            STATUS,
+            (_, replies) ->
+                replies.sendArray(status().stream().map(TemplatesComponent::describe).toList())));
   }
 
   @Override
   public List<Metric> metrics() {
     return List.of(
-        Metric.gauge("verdigris_templates", "Configured templates.", states::size),
+        Metric.gauge("verdigris_templates", "Configured templates.", () -> templates.size()),
         Metric.gauge(
             "verdigris_templates_failing",
-            "Templates whose last rendering or command failed.",
-            () -> states.values().stream().filter(state -> state.problem() != null).count()),
+            "Templates whose last rendering, check or command failed.",
+            () -> status().stream().filter(status -> status.problem() != null).count()),
         Metric.counter(
             "verdigris_template_files_written_total",
             "Number of times the output file of a template changed.",
-            written::get));
+            log::filesWritten));
   }
 
   @Override
   public synchronized void stop() {
-    pending = null;
-    if (live != null) {
-      live.close();
-      live = null;
+    isStopped = true;
+    LiveTemplates started = live;
+    if (started != null) {
+      started.close();
     }
   }
 }

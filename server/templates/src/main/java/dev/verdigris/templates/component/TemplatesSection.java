@@ -22,6 +22,11 @@ public final class TemplatesSection implements ComponentType<TemplatesConfig> {
   private static final Key<Path> TARGET = key("target", Types.PATH).required();
   private static final Key<List<String>> COMMAND =
       key("command", Types.listOf(Types.TEXT)).orElse(List.of());
+  private static final Key<List<String>> CHECK =
+      key("check", Types.listOf(Types.TEXT)).orElse(List.of());
+  private static final Key<Long> COMMAND_INTERVAL =
+      key("command_interval_ms", Types.number(0, DELAY_MILLIS_MAX))
+          .orElse(TemplatesConfig.COMMAND_INTERVAL.toMillis());
   private static final Key<Duration> COMMAND_TIMEOUT =
       key("command_timeout_secs", Types.seconds(1, 86_400)).orElse(TemplatesConfig.COMMAND_TIMEOUT);
   private static final Key<Long> DELAY_LEAST =
@@ -47,7 +52,8 @@ public final class TemplatesSection implements ComponentType<TemplatesConfig> {
 
   @Override
   public List<Key<?>> keys() {
-    return List.of(SOURCE, TARGET, COMMAND, COMMAND_TIMEOUT, DELAY_LEAST, DELAY_MOST);
+    return List.of(
+        SOURCE, TARGET, CHECK, COMMAND, COMMAND_INTERVAL, COMMAND_TIMEOUT, DELAY_LEAST, DELAY_MOST);
   }
 
   @Override
@@ -80,7 +86,9 @@ public final class TemplatesSection implements ComponentType<TemplatesConfig> {
                         values.get(COMMAND, name),
                         values.get(COMMAND_TIMEOUT, name),
                         Duration.ofMillis(values.get(DELAY_LEAST, name)),
-                        Duration.ofMillis(values.get(DELAY_MOST, name))))
+                        Duration.ofMillis(values.get(DELAY_MOST, name)),
+                        values.get(CHECK, name),
+                        Duration.ofMillis(values.get(COMMAND_INTERVAL, name))))
             .toList());
   }
 }

@@ -1,0 +1,367 @@
+package dev.verdigris.templates;
+
+import static dev.verdigris.templates.TemplateStatus.State.CURRENT;
+import static dev.verdigris.templates.TemplateStatus.State.FAILING;
+import static dev.verdigris.templates.TemplateStatus.State.PENDING;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.verdigris.client.VerdigrisClient;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/// Runs templates without queries, which need no node, on a simulated clock. The proxy is a script
+/// that loads all `.conf` files, and rejects the word `bad`.
+class TemplateGroupTest {
+  private static final QuerySource NO_NODE =
+      new HttpQuerySource(new VerdigrisClient(URI.create("http://127.0.0.1"), null));
+  private static final Duration INTERVAL = Duration.ofSeconds(10);
+  private static final String VALIDATE = "if grep -s bad *.conf >&2; then exit 1; fi";
+  private static final String RELOAD =
+      "echo >>runs; test ! -e stopped || exit 7; " + VALIDATE + "; cat *.conf >loaded";
+
+  enum Check {
+    NONE,
+    IN_PLACE,
+    CANDIDATE
+  }
+
+  @TempDir private Path directory;
+  private Check check = Check.NONE;
+  private String reload = RELOAD;
+  private TemplateGroup group;
+  private long now;
+  private long edits;
+
+  @BeforeEach
+  void createSources() throws IOException {
+    edit("a", "a1");
+    edit("b", "b1");
+    Files.createFile(file("runs"));
+  }
+
+  private Path file(String name) {
+    return directory.resolve(name);
+  }
+
+  private List<String> shell(String script) {
+    return List.of("sh", "-c", "cd \"$0\"; " + script, directory.toString());
+  }
+
+  private Template template(String name) {
+    List<String> words =
+        switch (check) {
+          case NONE -> List.of();
+          case IN_PLACE -> shell(VALIDATE);
+          case CANDIDATE -> shell("! grep bad {candidate} >&2");
+        };
+    return new Template(
+        file(name + ".rhai"),
+        file(name + ".conf"),
+        words,
+        shell(reload),
+        Delays.DEFAULT,
+        Duration.ofMinutes(1),
+        INTERVAL);
+  }
+
+  /// Also serves as a restart, because the new group knows only what is on disk.
+  private void start(String... names) throws InterruptedException {
+    group =
+        new TemplateGroup(
+            Stream.of(names).map(this::template).map(TemplateStatus::starting).toList(),
+            _ -> NO_NODE,
+            new TemplateListener() {},
+            () -> now);
+    group.step();
+  }
+
+  private void edit(String name, String text) throws IOException {
+    Path source = Files.writeString(file(name + ".rhai"), text);
+    Files.setLastModifiedTime(source, FileTime.fromMillis(++edits * 1000));
+  }
+
+  /// Edits a source, and lets the time pass that the group needs to render it.
+  private void change(String name, String text) throws Exception {
+    edit(name, text);
+    pass(Duration.ofMillis(1500));
+  }
+
+  private void pass(Duration time) throws InterruptedException {
+    for (long end = now + time.toNanos(); now < end; ) {
+      now += LiveTemplate.POLL_INTERVAL.toNanos();
+      group.step();
+    }
+  }
+
+  private void passLongestBackoff() throws InterruptedException {
+    pass(RenderDebouncer.RETRY_LONGEST.plus(INTERVAL));
+  }
+
+  private List<TemplateStatus.State> states() {
+    return group.status().stream().map(TemplateStatus::state).toList();
+  }
+
+  private String problem() {
+    return group.status().getFirst().problem().reason();
+  }
+
+  private long runs() throws IOException {
+    return Files.size(file("runs"));
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void rejectedContentIsWithdrawnAcrossRestarts(Check kind) throws Exception {
+    check = kind;
+    start("a");
+    pass(INTERVAL);
+
+    change("a", "bad 1");
+    assertThat(file("a.conf")).hasContent("a1");
+    assertThat(problem()).endsWith("a.conf ended with exit status 1: bad 1");
+
+    start("a");
+    change("a", "bad 2");
+    assertThat(file("a.conf")).hasContent("a1");
+    pass(INTERVAL);
+    assertThat(file("a.conf")).hasContent("a1");
+    assertThat(file(".a.conf.previous")).hasContent("a1");
+    assertThat(states()).containsExactly(FAILING);
+
+    change("a", "a2");
+    pass(INTERVAL);
+    assertThat(file("loaded")).hasContent("a2");
+    assertThat(states()).containsExactly(CURRENT);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void stoppedProxyFindsCurrentContentAndIsReloadedAfterRestart(Check kind) throws Exception {
+    check = kind;
+    start("a");
+    Files.createFile(file("stopped"));
+    change("a", "a2");
+    pass(INTERVAL);
+    assertThat(file("a.conf")).hasContent("a2");
+
+    start("a");
+    assertThat(file("a.conf")).hasContent("a2");
+    assertThat(problem()).endsWith("exit status 7");
+
+    Files.delete(file("stopped"));
+    passLongestBackoff();
+    assertThat(file("loaded")).hasContent("a2");
+    assertThat(states()).containsExactly(CURRENT);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void rejectedFileDoesNotHoldBackAnotherWithTheSameCommand(Check kind) throws Exception {
+    check = kind;
+    start("a", "b");
+    pass(INTERVAL);
+
+    edit("a", "bad");
+    change("b", "b2");
+
+    assertThat(file("loaded")).hasContent("a1b2");
+    assertThat(states()).containsExactly(FAILING, CURRENT);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void filesThatChangeTogetherCauseOneRun(Check kind) throws Exception {
+    check = kind;
+    start("a", "b");
+    pass(INTERVAL);
+    edit("a", "a2");
+    change("b", "b2");
+    pass(INTERVAL);
+
+    assertThat(file("loaded")).hasContent("a2b2");
+    assertThat(runs()).isEqualTo(2);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void restartRunsNoCommandIfTheFileIsCurrent(Check kind) throws Exception {
+    check = kind;
+    start("a");
+    start("a");
+
+    assertThat(runs()).isEqualTo(1);
+    assertThat(states()).containsExactly(CURRENT);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void overwrittenOrDeletedFileIsRestoredAndReloaded(Check kind) throws Exception {
+    check = kind;
+    start("a", "b");
+    pass(INTERVAL);
+
+    Files.writeString(file("a.conf"), "A1");
+    Files.delete(file("b.conf"));
+    Files.writeString(file("loaded"), "A1");
+    pass(LiveTemplate.POLL_INTERVAL);
+
+    assertThat(file("loaded")).hasContent("a1b1");
+    assertThat(file(".a.conf.previous")).hasContent("a1");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void lastGoodVersionSurvivesDeletionOfTheFile(Check kind) throws Exception {
+    check = kind;
+    start("a");
+    Files.delete(file("a.conf"));
+    edit("a", "bad");
+
+    start("a");
+
+    assertThat(file("a.conf")).hasContent("a1");
+  }
+
+  @Test
+  void intervalDelaysOnlyTheCommandAndAppliesTheLastChange() throws Exception {
+    start("a");
+    change("a", "a2");
+    change("a", "a3");
+    assertThat(file("a.conf")).hasContent("a3");
+    assertThat(file("loaded")).hasContent("a1");
+    assertThat(states()).containsExactly(PENDING);
+
+    pass(INTERVAL.minusSeconds(3));
+    assertThat(file("loaded")).hasContent("a3");
+    assertThat(runs()).isEqualTo(2);
+
+    pass(INTERVAL);
+    change("a", "a4");
+    assertThat(file("loaded")).hasContent("a4");
+  }
+
+  @Test
+  void checkedContentIsLoadedAlthoughItsSuccessorIsRejected() throws Exception {
+    check = Check.IN_PLACE;
+    start("a");
+    change("a", "a2");
+    change("a", "bad");
+    passLongestBackoff();
+
+    assertThat(file("loaded")).hasContent("a2");
+    assertThat(runs()).as("retries of the check cause no reload").isEqualTo(2);
+  }
+
+  @Test
+  void uncheckedFileOfKilledProcessIsWithdrawnEvenIfRenderingFails() throws Exception {
+    check = Check.IN_PLACE;
+    start("a");
+    var killed = new Target(template("a"));
+    killed.begin(Content.of("bad"));
+    killed.write(Content.of("bad"));
+    edit("a", "<% for");
+
+    start("a");
+
+    assertThat(file("a.conf")).hasContent("a1");
+  }
+
+  @Test
+  void rejectedFirstVersionLeavesNoFileAndSparesAHandwrittenOne() throws Exception {
+    check = Check.IN_PLACE;
+    edit("a", "bad");
+    start("a");
+    assertThat(file("a.conf")).doesNotExist();
+
+    Files.writeString(file("a.conf"), "by hand");
+    passLongestBackoff();
+    assertThat(file("a.conf")).hasContent("by hand");
+  }
+
+  @Test
+  void rejectedFileOfEarlierReleaseIsReplacedByItsPreviousVersion() throws Exception {
+    edit("a", "bad");
+    Files.writeString(file("a.conf"), "bad");
+    Files.writeString(file(".a.conf.previous"), "a1");
+
+    start("a");
+
+    assertThat(file("a.conf")).hasContent("a1");
+  }
+
+  @Test
+  void filesThatAreValidOnlyTogetherAreRetriedTogether() throws Exception {
+    reload = "test $(tr -d a <a.conf) = $(tr -d b <b.conf) && cat *.conf >loaded";
+    start("a", "b");
+    change("a", "a2");
+    passLongestBackoff();
+    assertThat(states()).containsExactly(FAILING, CURRENT);
+
+    change("b", "b2");
+    passLongestBackoff();
+    assertThat(file("loaded")).hasContent("a2b2");
+  }
+
+  @Test
+  void changedCommandRunsForUnchangedFile() throws Exception {
+    reload = "true";
+    start("a");
+    reload = RELOAD;
+    start("a");
+
+    assertThat(file("loaded")).hasContent("a1");
+  }
+
+  @Test
+  void commandThatUsesItsTargetRunsForEachFile() throws Exception {
+    reload = "cat \"$VERDIGRIS_TARGET\" >>loaded";
+    start("a", "b");
+
+    assertThat(file("loaded")).hasContent("a1b1");
+  }
+
+  @Test
+  void commandThatMovesItsFileIsReportedAndBacksOff() throws Exception {
+    reload = "echo >>runs; mv a.conf loaded";
+    start("a");
+    pass(Duration.ofHours(1));
+
+    assertThat(problem()).contains("let it work on a copy");
+    assertThat(runs()).isLessThan(16);
+  }
+
+  @Test
+  void differentCommandsDoNotOverlap() throws Exception {
+    reload = "mkdir running || touch overlap; sleep 0.2; rmdir running";
+    Template first = template("a");
+    reload += "; true";
+
+    try (var live = new LiveTemplates(_ -> NO_NODE, new TemplateListener() {})) {
+      live.run(List.of(first, template("b")));
+      await()
+          .until(() -> live.status().values().stream().allMatch(each -> each.state() == CURRENT));
+    }
+
+    assertThat(file("overlap")).doesNotExist();
+  }
+
+  @Test
+  void stripsByteOrderMarkFromTemplate() throws Exception {
+    edit("a", "\ufeffuser nginx;\n");
+    start("a");
+
+    assertThat(file("a.conf")).hasContent("user nginx;\n");
+  }
+}
