@@ -64,16 +64,19 @@ public final class SqlInstanceParser {
 
   /// @param row the values as text, in column order
   public Parsed parse(List<@Nullable String> row) throws InvalidDefinitionException {
-    int weight = integer(row, "weight", 1, ServiceParser.WEIGHT_MAX);
+    int weight =
+        value(row, "weight") == null ? 1 : integer(row, "weight", ServiceParser.WEIGHT_MAX);
     var service =
         new Service(
             name(row, "id"),
             name(row, "service").intern(),
             json(row, "tags", "[]", sharedTags, SqlInstanceParser::tags),
             ServiceParser.address("address", text(row, "address")),
-            integer(row, "port", 0, Names.PORT_MAX),
+            integer(row, "port", Names.PORT_MAX),
             json(row, "meta", "{}", sharedMeta, SqlInstanceParser::meta),
-            weight == 1 ? Service.Weights.DEFAULT : new Service.Weights(weight, 1),
+            weight == 1
+                ? Service.Weights.DEFAULT
+                : new Service.Weights(weight, Math.min(weight, 1)),
             Service.Extras.NONE);
     return new Parsed(name(row, "node").intern(), new SqlInstance(query, service, status(row)));
   }
@@ -101,17 +104,13 @@ public final class SqlInstanceParser {
     return name;
   }
 
-  /// Returns `min` for an optional column without a value.
-  private int integer(List<@Nullable String> row, String column, int min, int max)
+  private int integer(List<@Nullable String> row, String column, int max)
       throws InvalidDefinitionException {
-    String text = value(row, column);
-    if (text == null) {
-      return min;
-    }
+    String text = Objects.requireNonNull(value(row, column));
     Matcher digits = INTEGER.matcher(text);
     int number = digits.matches() ? Integer.parseInt(digits.group(1)) : -1;
-    if (number < min || number > max) {
-      throw Fields.mismatch(column, "an integer from " + min + " to " + max, text);
+    if (number < 0 || number > max) {
+      throw Fields.mismatch(column, "an integer from 0 to " + max, text);
     }
     return number;
   }

@@ -137,6 +137,8 @@ record ExportedInstance(Node node, Service service, List<Check> checks) {
         || pairs.size() > DefinitionLimits.META_ENTRIES_MAX) {
       return null;
     }
+    Status status = Boolean.TRUE.equals(fields.get("warning")) ? Status.WARNING : Status.PASSING;
+    int passingWeight = Math.max(status == Status.WARNING ? 1 : 0, weight.intValue());
     var meta = new TreeMap<String, String>();
     pairs.forEach((key, value) -> meta.put(String.valueOf(key), String.valueOf(value)));
     var service =
@@ -147,7 +149,7 @@ record ExportedInstance(Node node, Service service, List<Check> checks) {
             address,
             port.intValue(),
             meta,
-            new Service.Weights(Math.max(1, weight.intValue()), weight.intValue()),
+            new Service.Weights(passingWeight, weight.intValue()),
             fields.containsKey("wan_port")
                 ? new Service.Extras(
                     Map.of(WAN, new Service.TaggedAddress(wan, wanPort.intValue())),
@@ -157,7 +159,6 @@ record ExportedInstance(Node node, Service service, List<Check> checks) {
                     "",
                     false)
                 : Service.Extras.NONE);
-    Status status = Boolean.TRUE.equals(fields.get("warning")) ? Status.WARNING : Status.PASSING;
     return new ExportedInstance(
         new Node(node, Node.idOf(node), host, "", Map.of(WAN, nodeWan), Map.of()),
         service,

@@ -72,7 +72,13 @@ public record Instance(
     }
   }
 
-  /// Returns the weight for the current status, which may be 0 for a warning. A critical instance,
+  /// Returns whether the instance should get no new requests in any status. Only the row of a SQL
+  /// service can be drained, because a registration's passing weight is at least 1.
+  public boolean isDrained() {
+    return service.weights().passing() == 0;
+  }
+
+  /// Returns the weight for the current status, which may be 0. A critical instance,
   /// which only a service that fails open returns, has its passing weight.
   public int weight() {
     return status == Status.WARNING ? service.weights().warning() : service.weights().passing();

@@ -28,6 +28,16 @@ class SqlInstanceParserTest {
                 "a", new SqlInstance("q", Service.of("7", "shop", "fd00::1", 80), Status.PASSING)));
   }
 
+  @Test
+  void weightZeroAlsoAppliesToAWarning() throws Exception {
+    var parser =
+        new SqlInstanceParser("q", List.of("service", "id", "node", "address", "port", "weight"));
+
+    assertThat(
+            parser.parse(List.of("shop", "1", "a", "", "80", "0")).instance().service().weights())
+        .isEqualTo(new Service.Weights(0, 0));
+  }
+
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -58,7 +68,7 @@ class SqlInstanceParserTest {
           tags    | {}              | tags must be a list
           meta    | []              | meta must be a JSON object
           meta    | {"a b": "c"}    | a key of meta must be
-          weight  | 0               | weight must be an integer from 1 to 65535
+          weight  | -1              | weight must be an integer from 0 to 65535
           status  | running         | status must be passing, warning or critical, not "running"
           """)
   void rejectsARowAndNamesItsInvalidColumn(String column, @Nullable String value, String message) {

@@ -54,6 +54,14 @@ class ExportedInstanceTest {
     assertThat(ExportedInstance.decode("web", json)).isNull();
   }
 
+  @Test
+  void drainedInstanceStaysDrainedInAnotherRegion() {
+    assertThat(ExportedInstance.decode("web", "[" + with("'weight':0") + "]"))
+        .singleElement()
+        .extracting(each -> each.service().weights())
+        .isEqualTo(new Service.Weights(0, 0));
+  }
+
   private static Instance instance(Node node, Service service, Status status) {
     var host = new NodeView(node, null, NodeLiveness.ALIVE, List.of(), Status.PASSING, 1, 1);
     return new Instance(

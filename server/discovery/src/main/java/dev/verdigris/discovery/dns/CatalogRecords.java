@@ -26,13 +26,15 @@ record CatalogRecords(Name origin) {
   private static final int SRV_PRIORITY = 1;
   private static final int SRV_WEIGHT_MAX = 65_535;
 
-  /// Returns what a name has that stands for `instances`.
+  /// Returns what a name has that stands for `all`. Only SRV records have weights, so the other types
+  /// leave out drained instances, unless all are drained.
   ///
   /// @param type A, AAAA, ANY, CNAME or SRV
-  Answer ofInstances(List<Instance> instances, int type) {
-    if (instances.isEmpty()) {
+  Answer ofInstances(List<Instance> all, int type) {
+    if (all.isEmpty()) {
       return Answer.NO_SUCH_NAME;
     }
+    List<Instance> instances = type == Type.SRV ? all : withoutDrained(all);
     boolean hasAddress =
         instances.stream()
             .anyMatch(instance -> ip(instance, Type.A) != null || ip(instance, Type.AAAA) != null);
@@ -55,6 +57,16 @@ record CatalogRecords(Name origin) {
     return type == Type.SRV || hasAddress || records.isEmpty()
         ? Answer.of(RecordSet.of(records))
         : new Answer.Alias(RecordSet.of(records));
+  }
+
+  private static List<Instance> withoutDrained(List<Instance> instances) {
+    int drained = 0;
+    for (Instance each : instances) {
+      drained += each.isDrained() ? 1 : 0;
+    }
+    return drained == 0 || drained == instances.size()
+        ? instances
+        : instances.stream().filter(each -> !each.isDrained()).toList();
   }
 
   /// Returns the main IP address, or the tagged one if only that has the family of `type`.

@@ -199,6 +199,17 @@ class CatalogZoneTest {
   }
 
   @Test
+  void drainedInstanceHasWeightZeroAndNoAddressUnlessItIsTheLast() {
+    dns.register("a", Service.of("db", "db", "", 1).withWeights(new Service.Weights(0, 0)));
+    assertThat(dns.lookup("db.service.consul", "A")).isEqualTo("A 10.0.0.1");
+
+    dns.register("b", Service.of("db", "db", "", 1));
+    assertThat(dns.lookup("db.service.consul", "A")).isEqualTo("A 10.0.0.2");
+    assertThat(dns.lookup("db.service.consul", "SRV"))
+        .contains("SRV 1 0 1 a.node.dc1.consul.", "SRV 1 1 1 b.node.dc1.consul.");
+  }
+
+  @Test
   void usesTheConfiguredDomainAndTtl() {
     configure(new DnsConfig(List.of(), "sd.example", 30, false, true, 512, List.of(), List.of()));
 
