@@ -8,7 +8,8 @@ import dev.verdigris.config.Config;
 import dev.verdigris.discovery.frontend.DiscoveryConfig;
 import dev.verdigris.discovery.runtime.DefinitionFiles;
 import java.time.Instant;
-import java.util.List;
+import java.util.ArrayList;
+import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -21,8 +22,8 @@ public final class ConfigCommand extends CommandGroup {
   @Command(
       name = "check",
       description =
-          "Validate the configuration and its service definition files, and report all errors. No"
-              + " node is started or contacted.")
+          "Validate the configuration, its queries and its service definition files, and report all"
+              + " errors. No node is started or contacted.")
   void check(
       @Option(
               names = "--show",
@@ -36,11 +37,11 @@ public final class ConfigCommand extends CommandGroup {
       config.settings().forEach(setting -> printLine(setting.toml()));
     }
     DiscoveryConfig discovery = config.get(DiscoveryConfig.class);
-    List<String> errors =
-        DefinitionFiles.check(
-            discovery.services(),
-            discovery.servicePaths(),
-            notice -> printNotice("warning: " + notice));
+    Consumer<String> warn = notice -> printNotice("warning: " + notice);
+    var errors =
+        new ArrayList<>(
+            DefinitionFiles.check(discovery.services(), discovery.servicePaths(), warn));
+    errors.addAll(QueryChecks.check(config, warn));
     if (!errors.isEmpty()) {
       throw new CommandFailedException(String.join("\n", errors));
     }

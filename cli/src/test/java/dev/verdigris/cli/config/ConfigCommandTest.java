@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ConfigCommandTest {
   private static final String VALID =
@@ -67,6 +68,34 @@ class ConfigCommandTest {
         services.resolve("check.hcl"), "check {\nid = \"c\"\nttl = \"5s\"\nservice_id = \"x\"\n}");
     assertThat(cli.execute("config", "check", "-c", file)).isEqualTo(1);
     assertThat(cli.err()).contains("web.hcl: ", "check.hcl: check c").doesNotContain("empty.json");
+  }
+
+  private int checkQuery(String table, String query) throws IOException {
+    Path schema =
+        Files.writeString(
+            directory.resolve("m.sql"),
+            "-- machines\nCREATE TABLE m (id TEXT NOT NULL PRIMARY KEY);");
+    String entry = "[[discovery.%s]]\nname = 'q'\nquery = '%s'\n".formatted(table, query);
+    return cli.execute(
+        "config",
+        "check",
+        "-c",
+        file(VALID.replace("[db]", "[db]\nschema_paths = ['" + schema + "']") + entry));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"sql_services", "dns_zones"})
+  void rejectsUnparsableQueryAndWarnsOfMissingNames(String table) throws IOException {
+    assertThat(checkQuery(table, "SELECT id FROM m JOIN verdigris_hosts")).isZero();
+    assertThat(checkQuery(table, "SELECT id FROM m")).isZero();
+    assertThat(cli.err()).doesNotContain("cannot run");
+
+    assertThat(checkQuery(table, "SELECT idd FROM m")).isZero();
+    assertThat(checkQuery(table, "SELECT id FROM mm")).isZero();
+    assertThat(cli.err()).contains("no such column: idd", "no such table: mm");
+
+    assertThat(checkQuery(table, "SELECT id FORM m")).isEqualTo(1);
+    assertThat(cli.err()).contains("q in discovery." + table + " cannot be parsed");
   }
 
   @Test

@@ -5,6 +5,10 @@ package dev.verdigris.node.lifecycle;
 public final class ReloadFailedException extends Exception {
   private static final long serialVersionUID = 1;
 
+  public ReloadFailedException(String message) {
+    super(message);
+  }
+
   public ReloadFailedException(String message, Throwable cause) {
     super(message, cause);
   }

@@ -17,13 +17,13 @@ import java.util.stream.Stream;
 ///
 /// @param texts one entry per file
 /// @param unreadable one message per unreadable path, with the cause and the remedy
-record SchemaFiles(List<SchemaText> texts, List<String> unreadable) {
-  SchemaFiles {
+public record SchemaFiles(List<SchemaText> texts, List<String> unreadable) {
+  public SchemaFiles {
     texts = List.copyOf(texts);
     unreadable = List.copyOf(unreadable);
   }
 
-  static SchemaFiles read(List<Path> paths) {
+  public static SchemaFiles read(List<Path> paths) {
     var texts = new ArrayList<SchemaText>();
     var unreadable = new ArrayList<String>();
     for (Path path : paths) {

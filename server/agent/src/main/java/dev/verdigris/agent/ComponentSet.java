@@ -231,6 +231,11 @@ final class ComponentSet implements ComponentContext {
         () -> node.problems().has(code) ? 1 : 0);
   }
 
+  /// Returns the components' [warnings][Component#warnings].
+  List<String> warnings() {
+    return all().stream().flatMap(component -> component.warnings().stream()).toList();
+  }
+
   private List<NodeProblem> componentProblems() {
     return all().stream()
         .flatMap(component -> component.healthProblems().stream())

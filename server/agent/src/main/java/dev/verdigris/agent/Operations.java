@@ -46,7 +46,8 @@ final class Operations implements AdminHandler<AdminCommand> {
     this.cluster = new ClusterOperations(node, components::nodeNames, components::nodeReleases);
     this.removal = new NodeRemoval(components);
     this.sync = new SyncOperations(node, components::nodeNames);
-    this.schema = new SchemaOperations(reloader, node.schema(), store, node.problems());
+    this.schema =
+        new SchemaOperations(reloader, node.schema(), store, node.problems(), components::warnings);
     this.live = new LiveOperations(node.liveQueries());
     this.stats = StatsOperations.start(components, resources);
     this.log = new LogOperations(() -> reloader.config().log().filter());

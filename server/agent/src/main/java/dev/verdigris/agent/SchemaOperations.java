@@ -9,6 +9,8 @@ import dev.verdigris.schema.Permission;
 import dev.verdigris.store.SchemaAdministration;
 import dev.verdigris.store.SchemaResult;
 import java.io.IOException;
+import java.util.List;
+import java.util.function.Supplier;
 
 /// The admin commands that describe the schema, and that reload the configuration and the schema
 /// files.
@@ -16,7 +18,8 @@ record SchemaOperations(
     ConfigReloader config,
     SchemaReconciler schema,
     SchemaAdministration store,
-    ProblemRegistry problems) {
+    ProblemRegistry problems,
+    Supplier<List<String>> warnings) {
   void reportState(Replies replies) throws IOException {
     replies.send(SchemaReport.of(schema, store.hiddenSchemaStats(), store.schemaView()));
   }
@@ -37,6 +40,9 @@ record SchemaOperations(
     }
     replies.log("reading the schema files");
     apply(permission, replies);
+    for (String warning : warnings.get()) {
+      replies.log("warning: " + warning);
+    }
     if (!outcome.failures().isEmpty()) {
       throw new IllegalStateException(String.join("; ", outcome.failures()));
     }

@@ -62,6 +62,12 @@ public interface Component<C> extends AutoCloseable {
     return List.of();
   }
 
+  /// Returns what `verdigris reload` should print about settings that do not fit the present schema.
+  /// May block briefly.
+  default List<String> warnings() {
+    return List.of();
+  }
+
   /// Returns whether the started component can serve its clients. While it cannot, the node's
   /// readiness probe fails. Must not block.
   default boolean isReady() {

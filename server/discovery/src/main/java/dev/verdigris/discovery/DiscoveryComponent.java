@@ -42,6 +42,7 @@ import dev.verdigris.model.ActorId;
 import dev.verdigris.net.tls.CertificateFiles;
 import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.node.lifecycle.ReloadFailedException;
+import dev.verdigris.node.lifecycle.Scheduler;
 import dev.verdigris.node.lifecycle.ShutdownStack;
 import dev.verdigris.node.runtime.NodeContext;
 import dev.verdigris.node.status.NodeProblem;
@@ -74,6 +75,8 @@ final class DiscoveryComponent implements Component<DiscoveryConfig> {
   private AuditLog audit = new AuditLog(System::currentTimeMillis);
   private final DefinitionFiles files;
   private final KeyRecovery keyRecovery;
+  private final QueryGate queryGate;
+  private Scheduler.@Nullable Task queryPolls; // guarded by this
   private final List<FrontEnd<?>> frontEnds = new ArrayList<>();
   private final ShutdownStack created = new ShutdownStack();
   private final ShutdownStack started = new ShutdownStack();
@@ -154,6 +157,7 @@ final class DiscoveryComponent implements Component<DiscoveryConfig> {
             readAuthorities(config.checkCaFile()),
             bugs,
             shutdown);
+    this.queryGate = new QueryGate(node.store(), config);
     this.keyRecovery = new KeyRecovery(node.store(), () -> audit);
     this.files = new DefinitionFiles(registry, node.problems(), node.scheduler());
   }
@@ -242,6 +246,7 @@ final class DiscoveryComponent implements Component<DiscoveryConfig> {
           .configure(initial.services(), initial.servicePaths());
       registry.sqlServices().configure(initial.sqlServices());
       node.problems().addSource(this::sqlServiceProblems);
+      node.problems().addSource(queryGate::problems);
       registry.startPublishing();
       if (queries != null) {
         started.add("prepared queries", queries).start();
@@ -277,6 +282,31 @@ final class DiscoveryComponent implements Component<DiscoveryConfig> {
           .log(Level.WARNING, "restart required to disable [discovery]");
       return;
     }
+    DiscoveryConfig admitted = queryGate.admit(config);
+    if (queryPolls == null && !queryGate.problems().isEmpty()) {
+      queryPolls =
+          node.scheduler()
+              .repeat(
+                  "discovery-waiting-queries",
+                  QueryGate.POLL_INTERVAL,
+                  QueryGate.POLL_INTERVAL,
+                  this::applyWaitingQueries);
+    }
+    apply(admitted);
+  }
+
+  private synchronized void applyWaitingQueries() {
+    try {
+      Optional<DiscoveryConfig> admitted = queryPolls == null ? Optional.empty() : queryGate.poll();
+      if (admitted.isPresent()) {
+        apply(admitted.get());
+      }
+    } catch (ReloadFailedException failure) {
+      Component.logger(DiscoveryComponent.class).log(Level.ERROR, "{0}", failure.getMessage());
+    }
+  }
+
+  private void apply(DiscoveryConfig config) throws ReloadFailedException {
     catalog.setLocalNode(
         localNode(node, catalog.localNode().name(), initial.host().datacenter(), config));
     registry.reconfigure(settings(config.limits()));
@@ -288,7 +318,18 @@ final class DiscoveryComponent implements Component<DiscoveryConfig> {
   }
 
   @Override
+  public List<String> warnings() {
+    return queryGate.warnings();
+  }
+
+  @Override
   public void stop() {
+    synchronized (this) {
+      if (queryPolls != null) {
+        queryPolls.close();
+        queryPolls = null;
+      }
+    }
     started.close();
   }
 

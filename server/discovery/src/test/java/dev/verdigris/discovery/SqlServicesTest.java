@@ -235,6 +235,35 @@ class SqlServicesTest {
   }
 
   @Test
+  void reloadRejectsAQueryThatCannotBeParsedAndKeepsFollowingThePreviousOne() throws Exception {
+    a.start();
+    a.sqlServices = Map.of("machines", ALL.replace("FROM", "FORM"));
+
+    assertThatThrownBy(a::reload)
+        .hasMessageContaining("machines in discovery.sql_services cannot be parsed");
+
+    a.execute("INSERT INTO machines (id, app) VALUES ('m1', 'shop')");
+    a.expect("shop", "a/m1=passing");
+  }
+
+  @Test
+  void changedQueryReplacesThePreviousOneOnlyOnceItsTableExists() throws Exception {
+    a.start();
+    a.sqlServices = Map.of("machines", ALL.replace("machines", "later"));
+    a.reload();
+
+    assertThat(problems()).singleElement().asString().contains("no such table: later");
+    a.execute("INSERT INTO machines (id, app) VALUES ('m1', 'shop')");
+    a.expect("shop", "a/m1=passing");
+    assertThat(isComplete("shop")).isTrue();
+
+    a.context().store().applySchema(Deadline.NONE, List.of(SCHEMA.replace("machines", "later")));
+    a.execute("INSERT INTO later (id, app) VALUES ('m2', 'shop')");
+    a.expect("shop", "a/m2=passing");
+    assertThat(problems()).isEmpty();
+  }
+
+  @Test
   void nodeStartsWithAMissingTableAndServesItOnceItExists() throws Exception {
     a.sqlServices = Map.of("later", ALL.replace("machines", "later"));
     a.start();

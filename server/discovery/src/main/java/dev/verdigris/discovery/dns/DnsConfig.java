@@ -41,6 +41,29 @@ public record DnsConfig(
     forwardNetworks = List.copyOf(forwardNetworks);
   }
 
+  /// Returns these settings with another query for the zone `name`.
+  public DnsConfig withZoneQuery(String name, String query) {
+    List<SqlZone> changed =
+        zones.stream()
+            .map(
+                zone ->
+                    zone.name().equals(name)
+                        ? new SqlZone(name, query, zone.ttlSeconds(), zone.onlyRoutable())
+                        : zone)
+            .toList();
+    return new DnsConfig(
+        addresses,
+        domain,
+        ttlSeconds,
+        onlyPassing,
+        nearestFirst,
+        udpBytesMax,
+        changed,
+        recursors,
+        forwards,
+        forwardNetworks);
+  }
+
   /// Creates settings without forwarding.
   public DnsConfig(
       List<InetSocketAddress> addresses,
