@@ -1,4 +1,4 @@
-"""Hosts in network namespaces, each with a node, a worker and nginx."""
+"""Hosts in network namespaces, each with a node, a worker and a proxy."""
 
 import os
 import re
@@ -11,14 +11,17 @@ from collections.abc import Callable
 from contextlib import suppress
 from pathlib import Path
 
+from proxies import Proxy
+
 EXAMPLE = Path(__file__).parent
 TIMEOUT_SECONDS = 300
 
 TEMPLATE = """
 [[templates]]
-source = "{example}/routes.rhai"
-target = "{home}/routes.conf"
-command = ["nginx", "-p", "{home}", "-c", "nginx.conf", "-e", "stderr", "-s", "reload"]
+source = "{example}/{proxy.source}"
+target = "{home}/{proxy.target}"
+check = ["sh", "-c", "cd '{home}' && {proxy.check}"]
+command = ["sh", "-c", "cd '{home}' && {proxy.reload} && echo >>reloads"]
 """
 
 
@@ -42,16 +45,18 @@ def wait_until(what: str, condition: Callable[[], object]) -> None:
 
 
 class Host:
-    def __init__(self, name: str, address: str, launcher: str, data: Path) -> None:
+    def __init__(self, name: str, address: str, launcher: str, data: Path, proxy: Proxy) -> None:
         self.name = name
         self.address = address
         self.home = data / name
         self.log = self.home / "log"
+        self._proxy = proxy
         self._config = self.home / "config.toml"
         self._verdigris = [launcher, "--config", str(self._config)]
         (self.home / "schema").mkdir(parents=True)
         shutil.copy(EXAMPLE / "schema.sql", self.home / "schema")
-        shutil.copy(EXAMPLE / "nginx.conf", self.home)
+        shutil.copy(EXAMPLE / proxy.main_file, self.home)
+        (self.home / "reloads").touch()
         ip(f"netns add {name}")
         ip(f"link add port-{name} up master switch type veth peer name eth0 netns {name}")
         ip(f"-netns {name} address add {address}/24 dev eth0")
@@ -66,13 +71,14 @@ class Host:
         self._set_up("join", token)
 
     def _set_up(self, *command: str) -> str:
-        self._start("nginx", "-p", str(self.home), "-c", "nginx.conf", "-e", "stderr")
         options = ["--no-start", "--name", self.name, "--advertise", self.address]
         output = self.verdigris(*command, *options)
         with self._config.open("a") as config:
-            config.write(TEMPLATE.format(example=EXAMPLE, home=self.home))
+            config.write(TEMPLATE.format(example=EXAMPLE, home=self.home, proxy=self._proxy))
         self._agent = self._start(*self._verdigris, "agent")
         wait_until(f"the node of {self.name} is ready", self._is_ready)
+        wait_until(f"{self.name} has its routes", self._has_routes)
+        self._start(*self._proxy.start.split())
         worker = str(EXAMPLE / "worker.py")
         self._start(sys.executable, worker, self.name, self.address, *self._verdigris)
         return output
@@ -82,10 +88,20 @@ class Host:
             raise ChildProcessError(f"the node of {self.name} has exited")
         return "Agent: ready" in self.log.read_text()
 
+    def _has_routes(self) -> bool:
+        return "template written" in self.log.read_text()
+
     def verdigris(self, *arguments: str) -> str:
         command = ["ip", "netns", "exec", self.name, *self._verdigris, *arguments]
         with self.log.open("a") as log:
             return subprocess.check_output(command, stderr=log, text=True)
+
+    def reloads(self) -> int:
+        return (self.home / "reloads").stat().st_size
+
+    def flap(self) -> None:
+        if self._start(sys.executable, str(EXAMPLE / "flap.py"), "data/pki", self.name).wait():
+            raise ChildProcessError(f"flap.py has failed on {self.name}")
 
     def crash_agent(self) -> None:
         self._agent.kill()
@@ -100,5 +116,5 @@ class Host:
     def _start(self, *command: str) -> subprocess.Popen[bytes]:
         with self.log.open("a") as log:
             return subprocess.Popen(
-                ["ip", "netns", "exec", self.name, *command], stdout=log, stderr=log
+                ["ip", "netns", "exec", self.name, *command], cwd=self.home, stdout=log, stderr=log
             )

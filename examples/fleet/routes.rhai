@@ -1,27 +1,37 @@
 <%
 let machines = sql(`
-SELECT m.app, m.address, m.port, h.routable
+SELECT m.host, h.routable,
+    CASE WHEN typeof(m.app) = 'text' AND length(m.app) BETWEEN 1 AND 63
+        AND trim(m.app, 'abcdefghijklmnopqrstuvwxyz0123456789-') = '' THEN m.app END AS app,
+    CASE WHEN length(m.address) <= 45
+        AND trim(m.address, '0123456789abcdefABCDEF.:') = '' THEN m.address END AS address,
+    CASE WHEN typeof(m.port) = 'integer' THEN m.port END AS port
 FROM machines m JOIN verdigris_hosts h ON h.name = m.host
 WHERE h.routable OR h.last_known
-ORDER BY m.app, h.routable DESC, m.address, m.port
+ORDER BY m.app, h.routable DESC, m.address, m.port, m.host
 `);
 let apps = #{};
 for machine in machines {
-    if machine.app !in apps {
-        apps[machine.app] = [machine];
-    } else if machine.routable == apps[machine.app][0].routable {
-        apps[machine.app].push(machine);
+    let server = socket_address(machine.address, machine.port);
+    if machine.app == () || server == () { %>
+# skipped: <%= [machine.host, machine.app, machine.address, machine.port].to_json() %>
+<%  } else if machine.app !in apps {
+        apps[machine.app] = #{routable: machine.routable, servers: [server]};
+    } else if machine.routable == apps[machine.app].routable {
+        apps[machine.app].servers.push(server);
     }
 }
 %>
+server_names_hash_bucket_size 512;
+server_names_hash_max_size 16384;
 server {
     listen 8000 default_server;
     return 503;
 }
 <% for app in apps.keys() { %>
 upstream app-<%= app %> {
-<% for machine in apps[app] { %>
-    server <%= machine.address %>:<%= machine.port %> max_fails=0;
+<% for server in apps[app].servers { %>
+    server <%= server %> max_fails=0;
 <% } %>
 }
 server {

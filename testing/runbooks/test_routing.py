@@ -39,14 +39,27 @@ def test_guide_shows_the_file_of_the_example(file: str, language: str, index: in
     assert manual.example(GUIDE, language, {}, index) == (EXAMPLE / file).read_text()
 
 
-def test_example_drops_a_dead_host_and_keeps_one_without_its_agent() -> None:
-    printed = output([EXAMPLE / "run"], {"VERDIGRIS": str(launchers.current())})
+def test_both_templates_choose_the_same_machines() -> None:
+    nginx, haproxy = ((EXAMPLE / f"routes{each}.rhai").read_text() for each in ("", "-haproxy"))
+    choice = nginx[: nginx.index("server_names_hash")]
 
-    assert re.search(r"all hosts run +\d+ +0 +- +a1 a2 b1 b2 c1 c2\n", printed), printed
-    assert re.search(r"host c loses power +\d+ +[1-9]\d* +[\d.]+ s +a1 a2 b1 b2\n", printed), (
-        printed
-    )
-    assert re.search(r"the agent of b crashes +\d+ +0 +- +a1 a2 b1 b2\n", printed), printed
+    assert haproxy == choice + manual.example(GUIDE, "rhai", {}, 1)
+
+
+@pytest.mark.parametrize("proxy", ["nginx", pytest.param("haproxy", marks=pytest.mark.slow)])
+def test_example_fails_requests_only_for_a_dead_host(proxy: str) -> None:
+    printed = output([EXAMPLE / "run", proxy], {"VERDIGRIS": str(launchers.current())})
+
+    for row in (
+        r"all hosts run +\d+ +0 +- +\d+ +a1 a2 b1 b2 c1 c2",
+        r"other apps get bad rows +\d+ +0 +- +[1-9]\d* +a1 a2 b1 b2 c1 c2",
+        r"host c loses power +\d+ +[1-9]\d* +[\d.]+ s +\d+ +a1 a2 b1 b2",
+        r"the agent of b crashes +\d+ +0 +- +\d+ +a1 a2 b1 b2",
+    ):
+        assert re.search(row + "\n", printed), printed
+    flapping = re.search(r"row flaps +\d+ +0 +- +(\d+) +a1 a2 b1 b2 c1 c2\n", printed)
+    assert flapping, printed
+    assert 1 < int(flapping[1]) < 25, "50 changes must cause some reloads, but far fewer"
 
 
 @pytest.mark.usefixtures("network_namespace")
@@ -56,7 +69,7 @@ def test_recipes(cluster: Cluster) -> None:
     with a.config.open("a") as config:
         paths = {"/etc/verdigris": EXAMPLE, "/etc/nginx/conf.d": a.directory}
         config.write(manual.example(GUIDE, "toml", {**paths, "systemctl": "true"}))
-        config.write(manual.example(GUIDE, "toml", {}, 1))
+        config.write(manual.example(GUIDE, "toml", {}, -1))
     check_publishing(cluster, b)
 
     with ExitStack() as stack:

@@ -121,10 +121,9 @@ class Site:
         def is_settled(page: str) -> bool:
             body = self.bodies[page]
             served = self.served(page)
-            return (
-                served in (self.valid_bodies[page] if INVALID in body else {body})
-                and self.target(page).read_text() == LOCATION.format(page, served)
-            )
+            return served in (
+                self.valid_bodies[page] if INVALID in body else {body}
+            ) and self.target(page).read_text() == LOCATION.format(page, served)
 
         expected = ["failing" if INVALID in self.bodies[page] else "current" for page in PAGES]
         await_true(

@@ -50,6 +50,8 @@ final class Queries implements Functions {
     List<Value> arguments = call.arguments();
     return switch (call.name()) {
       case "hostname" -> arguments.isEmpty() ? new Value.Text(hostname) : null;
+      case "socket_address" ->
+          arguments.size() == 2 ? SocketAddresses.format(arguments.get(0), arguments.get(1)) : null;
       case "sql" ->
           switch (arguments.size()) {
             case 1 -> execute(call, Statement.of(call.text(0)));
