@@ -8,7 +8,7 @@ import dev.verdigris.client.Statement;
 import dev.verdigris.consul.ConsulClient;
 import dev.verdigris.consul.ConsulException;
 import dev.verdigris.discovery.consulapi.kv.KvStore;
-import dev.verdigris.discovery.consulapi.kv.KvWrites;
+import dev.verdigris.discovery.tables.KvWrites;
 import dev.verdigris.json.JsonTrees;
 import java.io.IOException;
 import java.net.HttpURLConnection;

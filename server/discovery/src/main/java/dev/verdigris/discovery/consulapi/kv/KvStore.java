@@ -2,6 +2,7 @@ package dev.verdigris.discovery.consulapi.kv;
 
 import dev.verdigris.component.Component;
 import dev.verdigris.discovery.catalog.Catalog;
+import dev.verdigris.discovery.tables.KvWrites;
 import dev.verdigris.live.KeyFeed;
 import dev.verdigris.live.LiveQueries;
 import dev.verdigris.net.FailureReason;
@@ -193,22 +194,11 @@ public final class KvStore implements AutoCloseable {
 
   private static void write(Function<String, Statement> prepare, KvChange change) {
     switch (change) {
-      case KvChange.Put(String key, byte[] value, long flags) -> {
-        try (Statement upsert = prepare.apply(KvWrites.PUT)) {
-          upsert.bindText(1, key).bindBlob(2, value).bindLong(3, flags).run();
-        }
-      }
-      case KvChange.Delete(KeyRange range) -> {
-        if (!range.isPrefix()) {
-          try (Statement insert = prepare.apply(KvWrites.INSERT_IF_ABSENT)) {
-            insert.bindText(1, range.key()).run();
-          }
-        }
-        try (Statement delete =
-            prepare.apply(range.isPrefix() ? KvWrites.DELETE_PREFIX : KvWrites.DELETE_KEY)) {
-          delete.bindTextUtf8(1, range.key().getBytes(StandardCharsets.UTF_8)).run();
-        }
-      }
+      case KvChange.Put(String key, byte[] value, long flags) ->
+          KvWrites.put(prepare, key, value, flags);
+      case KvChange.Delete(KeyRange range) when range.isPrefix() ->
+          KvWrites.deletePrefix(prepare, range.key());
+      case KvChange.Delete(KeyRange range) -> KvWrites.delete(prepare, range.key());
     }
   }
 
