@@ -17,7 +17,7 @@ import dev.verdigris.sqlite.Statement;
 /// is derived from its hybrid time, so the ordinary merge rule selects it, also on nodes of older
 /// releases. See `docs/design/crdt-engine.md#last-write-wins-for-the-kv-store`.
 public final class LastWriteWins {
-  private static final String TABLE = "discovery_kv";
+  public static final String TABLE = "discovery_kv";
 
   /// Leaves a resolution of about a microsecond, and causal lengths that a JSON number represents
   /// exactly.

@@ -6,9 +6,8 @@ import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.Deadline;
 import dev.verdigris.store.LocalSession;
-import dev.verdigris.store.ProtectedNames;
-import dev.verdigris.store.SqlNames;
 import dev.verdigris.store.reader.ReadService;
+import dev.verdigris.store.replica.DeletedKeyTable;
 import dev.verdigris.store.writer.Writer;
 import java.time.Duration;
 import java.time.Instant;
@@ -16,11 +15,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Keeps the last value of each key that is deleted from a KV table, by a client or by a merge, so
+/// Keeps the last value of each key that is deleted from the KV table, by a client or by a merge, so
 /// that the deletion can be undone. Thread-safe.
 ///
-/// The values are in a local table that clients cannot read. A temporary trigger fills it, so the
-/// file has no trigger that an earlier release would run. No backup or snapshot has the table.
+/// The values are in the [DeletedKeyTable], which no backup or snapshot has.
 public final class DeletedKeys {
   public static final Duration RETENTION = Duration.ofDays(7);
 
@@ -31,7 +29,7 @@ public final class DeletedKeys {
   private static final long FULL_BYTES_MIN = BYTES_MAX - (1 << 20);
 
   private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(30);
-  private static final String NAME = ProtectedNames.DELETED_KEYS;
+  private static final String NAME = DeletedKeyTable.NAME;
 
   /// An entry counts 256 bytes besides its key and value, which also limits their number.
   private static final String ENTRY_BYTES = "256 + octet_length(key) + octet_length(value)";
@@ -49,32 +47,19 @@ public final class DeletedKeys {
   private final Store store;
   private final Writer writer;
   private final ReadService reads;
-  private final String table;
 
   /// @param deletedAt when this node applied the deletion, to the second
   public record Entry(String key, Instant deletedAt) {}
 
-  DeletedKeys(Store store, Writer writer, ReadService reads, String table) {
+  DeletedKeys(Store store, Writer writer, ReadService reads) {
     this.store = store;
     this.writer = writer;
     this.reads = reads;
-    this.table = SqlNames.quoted(table);
   }
 
   /// Records deletions from now until the store closes. Idempotent.
   public void startRecording() {
-    // A row without a value only gives an absent key a tombstone, and must not replace its entry.
-    String create =
-        """
-        CREATE TABLE IF NOT EXISTS %1$s (key TEXT PRIMARY KEY, deleted_at INTEGER, flags, value);
-        CREATE TEMP TRIGGER IF NOT EXISTS %1$s AFTER DELETE ON main.%2$s WHEN OLD.value IS NOT NULL
-        BEGIN
-          INSERT INTO %1$s VALUES (OLD.key, unixepoch(), OLD.flags, OLD.value)
-          ON CONFLICT (key) DO UPDATE SET deleted_at = unixepoch(), flags = OLD.flags, value = OLD.value;
-        END
-        """
-            .formatted(NAME, table);
-    writer.runLocal(replica -> replica.writeLocalState(connection -> connection.exec(create)));
+    writer.runLocal(DeletedKeyTable::startRecording);
   }
 
   /// Returns the deleted keys with a prefix that do not exist now, oldest deletion first.
@@ -84,7 +69,7 @@ public final class DeletedKeys {
         SELECT key, deleted_at FROM %s
         WHERE key BETWEEN ?1 AND ?1 || x'ff' AND key NOT IN (SELECT key FROM %s) ORDER BY 2, 1
         """
-            .formatted(NAME, table);
+            .formatted(NAME, DeletedKeyTable.KV);
     return reads.readInternal(
         reader ->
             reader
@@ -139,7 +124,9 @@ public final class DeletedKeys {
     }
     try (Statement insert =
         session.prepare(
-            "INSERT OR IGNORE INTO " + table + " (key, value, flags) VALUES (?, ?, ?)")) {
+            "INSERT OR IGNORE INTO "
+                + DeletedKeyTable.KV
+                + " (key, value, flags) VALUES (?, ?, ?)")) {
       SqlValues.bind(insert, 1, values);
       insert.run();
     }

@@ -18,6 +18,7 @@ import dev.verdigris.model.Epoch;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.ProvisionalState;
 import dev.verdigris.model.RangeSet;
+import dev.verdigris.model.SqlValue;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.model.VersionRange;
 import dev.verdigris.protocol.Effect;
@@ -42,6 +43,7 @@ import dev.verdigris.store.ReplicaConfig;
 import dev.verdigris.store.SchemaResult;
 import dev.verdigris.store.connection.Connections;
 import dev.verdigris.store.replica.BuiltInObjects;
+import dev.verdigris.store.replica.DeletedKeyTable;
 import dev.verdigris.store.replica.PendingActionScan;
 import dev.verdigris.store.replica.ReplicaCore;
 import dev.verdigris.time.HybridClock;
@@ -322,6 +324,16 @@ public final class Replica implements AutoCloseable {
   /// See [Store#replaceLocalRows].
   public void replaceLocalRows(LocalTable table, List<List<@Nullable Object>> rows) {
     BuiltInObjects.replaceRows(core(), table, rows);
+  }
+
+  /// See [DeletedKeys#startRecording]. The KV table must exist.
+  public void recordDeletedKeys() {
+    DeletedKeyTable.startRecording(core);
+  }
+
+  /// Returns the kept value of each deleted KV key. Requires [#recordDeletedKeys].
+  public SortedMap<String, SqlValue> deletedValues() {
+    return DeletedKeyTable.values(connection());
   }
 
   ReplicaCore core() {

@@ -632,10 +632,9 @@ public final class Store
     writer.runLocal(replica -> BuiltInObjects.replaceRows(replica, table, rows));
   }
 
-  /// Returns the deleted keys of the node's one KV table, which has the columns `key`, `value` and
-  /// `flags`.
-  public DeletedKeys deletedKeys(String table) {
-    return new DeletedKeys(this, writer, reads, table);
+  /// Returns the deleted keys of the KV table.
+  public DeletedKeys deletedKeys() {
+    return new DeletedKeys(this, writer, reads);
   }
 
   /// Returns which node wrote each cell of a row, or null if this node has no record of the row.

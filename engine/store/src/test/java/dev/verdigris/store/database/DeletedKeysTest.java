@@ -17,14 +17,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class DeletedKeysTest {
   private static final String KV =
-      "CREATE TABLE kv (key TEXT PRIMARY KEY NOT NULL, value BLOB, flags INTEGER NOT NULL DEFAULT"
-          + " 0)";
+      "CREATE TABLE discovery_kv (key TEXT PRIMARY KEY NOT NULL, value BLOB, flags INTEGER NOT NULL"
+          + " DEFAULT 0)";
 
   @TempDir Path directory;
 
   private Store open(int actor) {
     Store store = TestStores.open(directory.resolve(actor + ".db"), actor, List.of(KV));
-    store.deletedKeys("kv").startRecording();
+    store.deletedKeys().startRecording();
     return store;
   }
 
@@ -33,18 +33,18 @@ final class DeletedKeysTest {
     try (Store origin = open(1)) {
       try (Store peer = open(2)) {
         for (String value : List.of("first", "last")) {
-          TestStores.write(origin, "INSERT INTO kv VALUES ('a', '" + value + "', 7)");
+          TestStores.write(origin, "INSERT INTO discovery_kv VALUES ('a', '" + value + "', 7)");
           TestStores.replicate(origin, peer);
-          TestStores.write(origin, "DELETE FROM kv");
+          TestStores.write(origin, "DELETE FROM discovery_kv");
           TestStores.replicate(origin, peer);
         }
       }
       try (Store peer = open(2)) {
-        DeletedKeys deleted = peer.deletedKeys("kv");
+        DeletedKeys deleted = peer.deletedKeys();
         assertThat(deleted.recover(deleted.list(""))).hasSize(1);
         TestStores.replicate(peer, origin);
       }
-      assertThat(TestStores.select(origin, "SELECT * FROM kv"))
+      assertThat(TestStores.select(origin, "SELECT * FROM discovery_kv"))
           .containsExactly("[\"a\",\"last\",7]");
     }
   }
@@ -55,9 +55,10 @@ final class DeletedKeysTest {
       store.applySchema(
           Deadline.NONE, List.of(KV, "CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY)"));
       TestStores.write(store, "CREATE TABLE notes (a)", "ALTER TABLE notes RENAME TO memos");
-      TestStores.write(store, "INSERT INTO kv VALUES ('a', 'secret', 0)", "DELETE FROM kv");
+      TestStores.write(
+          store, "INSERT INTO discovery_kv VALUES ('a', 'secret', 0)", "DELETE FROM discovery_kv");
 
-      assertThat(store.deletedKeys("kv").list("")).hasSize(1);
+      assertThat(store.deletedKeys().list("")).hasSize(1);
       assertThatThrownBy(() -> TestStores.select(store, "SELECT * FROM __vg_deleted_keys"))
           .hasMessageContaining("protected");
     }
@@ -69,11 +70,11 @@ final class DeletedKeysTest {
       for (int key = 1; key <= 64; key++) {
         TestStores.write(
             store,
-            "INSERT INTO kv VALUES (%d, zeroblob(%d), 0)"
+            "INSERT INTO discovery_kv VALUES (%d, zeroblob(%d), 0)"
                 .formatted(key, DeletedKeys.BYTES_MAX / 64),
-            "DELETE FROM kv");
+            "DELETE FROM discovery_kv");
       }
-      DeletedKeys deleted = store.deletedKeys("kv");
+      DeletedKeys deleted = store.deletedKeys();
 
       deleted.prune(Instant.now());
       assertThat(deleted.oldestTimeIfFull()).contains(deleted.list("").getFirst().deletedAt());
@@ -91,16 +92,16 @@ final class DeletedKeysTest {
     Path seed = directory.resolve("seed.db");
     Path snapshot = directory.resolve("snapshot.db");
     try (Store store = open(1)) {
-      TestStores.write(store, "INSERT INTO kv VALUES ('a', 'retired password', 0)");
-      TestStores.write(store, "INSERT INTO kv VALUES ('b', 'present password', 0)");
-      TestStores.write(store, "DELETE FROM kv WHERE key = 'a'");
+      TestStores.write(store, "INSERT INTO discovery_kv VALUES ('a', 'retired password', 0)");
+      TestStores.write(store, "INSERT INTO discovery_kv VALUES ('b', 'present password', 0)");
+      TestStores.write(store, "DELETE FROM discovery_kv WHERE key = 'a'");
 
       SnapshotFile.copy(database, backup, () -> false);
       SnapshotFile.removeActorId(backup, () -> false);
       SnapshotFile.copy(database, seed, () -> false);
       SnapshotFile.resetForNewCluster(seed, () -> false);
       PeerSnapshot.create(database, snapshot, () -> false);
-      assertThat(store.deletedKeys("kv").list("")).hasSize(1);
+      assertThat(store.deletedKeys().list("")).hasSize(1);
     }
 
     for (Path copy : List.of(backup, seed, snapshot)) {

@@ -7,7 +7,6 @@ import dev.verdigris.admin.AdminHandler;
 import dev.verdigris.admin.AdminHandler.Replies;
 import dev.verdigris.component.Auditor;
 import dev.verdigris.component.Component;
-import dev.verdigris.discovery.tables.CatalogTables;
 import dev.verdigris.node.lifecycle.Scheduler;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.StoreException;
@@ -35,7 +34,7 @@ public final class KeyRecovery implements AdminHandler<DeletedKeysRequest> {
 
   public KeyRecovery(Store store, Supplier<AuditLog> audit) {
     this.audit = audit;
-    deleted = store.deletedKeys(CatalogTables.KV);
+    deleted = store.deletedKeys();
   }
 
   /// Starts to record deletions, and applies the limits until the result is closed. On a full disk,
