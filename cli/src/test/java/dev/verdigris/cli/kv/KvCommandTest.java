@@ -214,6 +214,7 @@ class KvCommandTest {
       run(full, 0, "delete --recurse large/", "");
 
       assertThat(run(full, 0, "recover --recurse large/ --dry-run", "")).contains("--from BACKUP");
+      assertThat(run(full, 0, "recover --recurse large/", "")).contains("--from BACKUP");
     }
   }
 

@@ -20,13 +20,18 @@ public final class ProtectedNames {
   /// Holds the responses to the transactions of all users.
   public static final String IDEMPOTENCY = "__vg_idempotency";
 
-  /// Holds the last values of deleted KV keys. The trigger that fills it has the same name.
+  /// Holds the last values of deleted KV keys. The names of its triggers start with its own.
   public static final String DELETED_KEYS = "__vg_deleted_keys";
 
   private static final List<String> NAMES =
       List.of(ProtectedTable.NAME, BUFFER, PAGES, IDEMPOTENCY, DELETED_KEYS);
 
   private ProtectedNames() {}
+
+  /// Returns whether a trigger maintains [#DELETED_KEYS].
+  public static boolean isDeletedKeysTrigger(@Nullable String name) {
+    return name != null && name.startsWith(DELETED_KEYS);
+  }
 
   /// Returns why a client may not run `sql`, or null if it contains no protected name.
   public static @Nullable String checkText(String sql) {

@@ -309,7 +309,7 @@ public final class ClientSqlAuthorizer implements Authorizer {
         && triggerOrView != null
         && !Names.isDeleteGuard(triggerOrView)
         && !Names.isKeyRecorder(triggerOrView)
-        && !triggerOrView.equals(ProtectedNames.DELETED_KEYS)
+        && !ProtectedNames.isDeletedKeysTrigger(triggerOrView)
         && isOmittedWhenMerging(action, first, second)) {
       return Verdict.IGNORE;
     }
@@ -453,7 +453,7 @@ public final class ClientSqlAuthorizer implements Authorizer {
           firstOf(checkName(first), firstOf(checkName(second), checkTableDefinition(second)));
       case OTHER -> "the statement uses an operation that this version does not support";
       case READ ->
-          ProtectedNames.DELETED_KEYS.equals(triggerOrView)
+          ProtectedNames.isDeletedKeysTrigger(triggerOrView)
                   && ProtectedNames.DELETED_KEYS.equals(first)
               ? null
               : ProtectedNames.checkRead(first, second);

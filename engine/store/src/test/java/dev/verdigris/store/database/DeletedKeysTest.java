@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class DeletedKeysTest {
-  private static final String KV =
+  static final String KV =
       "CREATE TABLE discovery_kv (key TEXT PRIMARY KEY NOT NULL, value BLOB, flags INTEGER NOT NULL"
           + " DEFAULT 0)";
 

@@ -32,15 +32,16 @@ public final class KeyRecovery implements AdminHandler<DeletedKeysRequest> {
   private final DeletedKeys deleted;
   private final Supplier<AuditLog> audit;
 
+  /// Starts to record deletions. Create it before the node merges the changes of its peers. On a
+  /// full disk, the node starts anyway.
   public KeyRecovery(Store store, Supplier<AuditLog> audit) {
     this.audit = audit;
     deleted = store.deletedKeys();
+    attempt(deleted::startRecording);
   }
 
-  /// Starts to record deletions, and applies the limits until the result is closed. On a full disk,
-  /// the node starts anyway.
+  /// Applies the limits until the result is closed.
   public Scheduler.Task start(Scheduler scheduler) {
-    attempt(deleted::startRecording);
     return scheduler.repeat(
         "deleted-keys", MAINTENANCE_INTERVAL, MAINTENANCE_INTERVAL, () -> attempt(this::maintain));
   }
@@ -64,13 +65,14 @@ public final class KeyRecovery implements AdminHandler<DeletedKeysRequest> {
   @Override
   public void handle(DeletedKeysRequest request, Replies replies) throws IOException {
     List<DeletedKeys.Entry> selected = select(deleted.list(request.key()), request);
+    // Before a recovery, which removes entries.
+    Instant completeSince =
+        deleted.oldestTimeIfFull().map(oldest -> oldest.plus(ONE_MISTAKE_MAX)).orElse(Instant.MIN);
     List<DeletedKeys.Entry> result =
         switch (request.action()) {
           case LIST -> selected;
           case RECOVER -> recover(selected, request, Auditor.ofAdmin(audit.get(), replies));
         };
-    Instant completeSince =
-        deleted.oldestTimeIfFull().map(oldest -> oldest.plus(ONE_MISTAKE_MAX)).orElse(Instant.MIN);
     for (DeletedKeys.Entry each : result) {
       replies.send(
           new DeletedKeysRequest.Reply(
