@@ -22,8 +22,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "recover",
     description =
-        "Bring deleted keys back with their last values, which every node keeps for 7 days. Keys"
-            + " that exist are not changed.")
+        "Bring deleted keys back with their last values, which every node keeps for 7 days by"
+            + " default. Keys that exist are not changed.")
 final class KvRecoverCommand extends CliCommand implements Runnable {
   @Parameters(paramLabel = "KEY", description = "The key, or the prefix.")
   private String key = "";

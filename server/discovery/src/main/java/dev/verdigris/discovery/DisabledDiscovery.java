@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// The component of a node without `[discovery]`, whose view of the hosts follows the membership.
 ///
 /// If the node had discovery in an earlier run, this withdraws its rows: the node is alive, so peers would serve them although nothing checks them.
+/// It also removes the values of deleted keys, which would never expire.
 final class DisabledDiscovery implements Component<DiscoveryConfig> {
   private static final System.Logger LOG = Component.logger(DisabledDiscovery.class);
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
@@ -75,6 +76,7 @@ final class DisabledDiscovery implements Component<DiscoveryConfig> {
                 }
                 return true;
               });
+      node.store().deletedKeys().stopRecording();
     } catch (StoreException | SqliteException failure) {
       LOG.log(
           Level.WARNING,

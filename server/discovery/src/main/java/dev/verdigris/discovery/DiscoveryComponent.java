@@ -158,7 +158,8 @@ final class DiscoveryComponent implements Component<DiscoveryConfig> {
             bugs,
             shutdown);
     this.queryGate = new QueryGate(node.store(), config);
-    this.keyRecovery = new KeyRecovery(node.store(), () -> audit);
+    this.keyRecovery =
+        new KeyRecovery(node.store(), config.limits().deletedKeyRetention(), () -> audit);
     this.files = new DefinitionFiles(registry, node.problems(), node.scheduler());
   }
 
@@ -310,6 +311,7 @@ final class DiscoveryComponent implements Component<DiscoveryConfig> {
     catalog.setLocalNode(
         localNode(node, catalog.localNode().name(), initial.host().datacenter(), config));
     registry.reconfigure(settings(config.limits()));
+    keyRecovery.setRetention(config.limits().deletedKeyRetention());
     registry.sqlServices().configure(config.sqlServices());
     files.configure(config.services(), config.servicePaths());
     for (FrontEnd<?> each : frontEnds) {

@@ -15,6 +15,7 @@ import dev.verdigris.discovery.model.Node;
 import dev.verdigris.discovery.queries.QueryStore;
 import dev.verdigris.discovery.tables.CatalogTables;
 import dev.verdigris.schema.SchemaText;
+import dev.verdigris.store.database.DeletedKeys;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -56,6 +57,12 @@ public final class DiscoverySection implements ComponentType<DiscoveryConfig> {
   private static final Key<Duration> KEEP_RESTARTING =
       Key.of("discovery.keep_restarting_for", Types.seconds(0, Duration.ofDays(365).toSeconds()))
           .orElse(DiscoveryConfig.Limits.RESTART_DEFAULT)
+          .reloadable();
+  private static final Key<Duration> KEEP_DELETED_KEYS =
+      Key.of(
+              "discovery.keep_deleted_keys_for",
+              Types.seconds(0, DeletedKeys.RETENTION_MAX.toSeconds()))
+          .orElse(DeletedKeys.RETENTION_DEFAULT)
           .reloadable();
   private static final Key<Long> MAX_SERVICES = limit("discovery.max_services");
   private static final Key<Long> MAX_CHECKS = limit("discovery.max_checks");
@@ -111,6 +118,7 @@ public final class DiscoverySection implements ComponentType<DiscoveryConfig> {
                 REMOVE_AFTER,
                 KEEP_UNSUPERVISED,
                 KEEP_RESTARTING,
+                KEEP_DELETED_KEYS,
                 MAX_SERVICES,
                 MAX_CHECKS));
     keys.addAll(ServicesSection.keys());
@@ -147,7 +155,8 @@ public final class DiscoverySection implements ComponentType<DiscoveryConfig> {
             values.get(REMOVE_AFTER),
             DEREGISTER_AFTER_MIN,
             values.get(KEEP_UNSUPERVISED),
-            values.get(KEEP_RESTARTING)),
+            values.get(KEEP_RESTARTING),
+            values.get(KEEP_DELETED_KEYS)),
         Map.copyOf(frontEnds));
   }
 

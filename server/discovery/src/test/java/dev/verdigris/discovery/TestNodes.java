@@ -88,6 +88,7 @@ final class TestNodes implements AutoCloseable {
     Duration removeAfter = Duration.ofHours(1);
     Duration unsupervisedMax = Duration.ofMinutes(10);
     Duration restartMax = Duration.ofMinutes(10);
+    Duration deletedKeyRetention = Duration.ofDays(7);
     Duration catchUpTimeout = Duration.ofMinutes(1);
     private final List<String> bootstrap = new ArrayList<>();
     private @Nullable NodeSupervisor supervisor;
@@ -111,7 +112,13 @@ final class TestNodes implements AutoCloseable {
           sqlServices,
           caFile,
           new DiscoveryConfig.Limits(
-              servicesMax, 100_000, removeAfter, Duration.ZERO, unsupervisedMax, restartMax),
+              servicesMax,
+              100_000,
+              removeAfter,
+              Duration.ZERO,
+              unsupervisedMax,
+              restartMax,
+              deletedKeyRetention),
           Map.of());
     }
 

@@ -20,7 +20,8 @@ import java.util.Optional;
 ///
 /// The values are in the [DeletedKeyTable], which no backup or snapshot has.
 public final class DeletedKeys {
-  public static final Duration RETENTION = Duration.ofDays(7);
+  public static final Duration RETENTION_DEFAULT = Duration.ofDays(7);
+  public static final Duration RETENTION_MAX = Duration.ofDays(30);
 
   /// [#prune] removes the oldest entries beyond this size.
   static final long BYTES_MAX = 32 << 20;
@@ -60,6 +61,11 @@ public final class DeletedKeys {
   /// Records deletions from now until the store closes. Idempotent.
   public void startRecording() {
     writer.runLocal(DeletedKeyTable::startRecording);
+  }
+
+  /// Removes all entries, and records no further deletions. Idempotent.
+  public void stopRecording() {
+    writer.runLocal(DeletedKeyTable::stopRecording);
   }
 
   /// Returns the deleted keys with a prefix that do not exist now, oldest deletion first.
@@ -134,8 +140,8 @@ public final class DeletedKeys {
   }
 
   /// Removes the entries beyond the retention or the size limit.
-  public void prune(Instant now) {
-    long before = now.minus(RETENTION).getEpochSecond();
+  public void prune(Instant now, Duration retention) {
+    long before = now.minus(retention).getEpochSecond();
     if (reads.readInternal(reader -> reader.connection().query(EXPIRED, before).exist())) {
       writer.runLocal(
           replica -> replica.writeLocalState(connection -> deleteExpired(connection, before)));

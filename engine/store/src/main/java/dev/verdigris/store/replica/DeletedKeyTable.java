@@ -18,6 +18,11 @@ public final class DeletedKeyTable {
   public static final String NAME = ProtectedNames.DELETED_KEYS;
   public static final String KV = LastWriteWins.TABLE;
 
+  private static final String CREATE =
+      "CREATE TABLE IF NOT EXISTS "
+          + NAME
+          + " (key TEXT PRIMARY KEY, deleted_at INTEGER, flags, value);";
+
   private static final String KEEP_OLD_VALUE =
       """
       INSERT INTO %s SELECT OLD.key, unixepoch(), OLD.flags, OLD.value WHERE OLD.value IS NOT NULL
@@ -30,7 +35,6 @@ public final class DeletedKeyTable {
   /// has stored.
   private static final String START =
       """
-      CREATE TABLE IF NOT EXISTS %1$s (key TEXT PRIMARY KEY, deleted_at INTEGER, flags, value);
       CREATE TEMP TRIGGER IF NOT EXISTS %1$s_delete AFTER DELETE ON main.%2$s BEGIN %3$s; END;
       CREATE TEMP TRIGGER IF NOT EXISTS %1$s_rename AFTER UPDATE ON main.%2$s
         WHEN OLD.key <> NEW.key BEGIN %3$s; END;
@@ -43,11 +47,26 @@ public final class DeletedKeyTable {
       """
           .formatted(NAME, KV, KEEP_OLD_VALUE, Names.IS_LOCAL);
 
+  private static final String STOP =
+      """
+      DROP TRIGGER IF EXISTS temp.%1$s_delete;
+      DROP TRIGGER IF EXISTS temp.%1$s_rename;
+      DROP TRIGGER IF EXISTS temp.%1$s_update;
+      DROP TRIGGER IF EXISTS temp.%1$s_insert;
+      DELETE FROM %1$s WHERE true
+      """
+          .formatted(NAME);
+
   private DeletedKeyTable() {}
 
   /// Records deletions from now until the connection closes. Idempotent.
   public static void startRecording(ReplicaCore replica) {
-    replica.writeLocalState(connection -> connection.exec(START));
+    replica.writeLocalState(connection -> connection.exec(CREATE + START));
+  }
+
+  /// Removes all entries, and records no further deletions. Idempotent.
+  public static void stopRecording(ReplicaCore replica) {
+    replica.writeLocalState(connection -> connection.exec(CREATE + STOP));
   }
 
   /// Returns all kept values, by key.

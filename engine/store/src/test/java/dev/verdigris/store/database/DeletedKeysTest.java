@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
@@ -19,6 +20,8 @@ final class DeletedKeysTest {
   static final String KV =
       "CREATE TABLE discovery_kv (key TEXT PRIMARY KEY NOT NULL, value BLOB, flags INTEGER NOT NULL"
           + " DEFAULT 0)";
+
+  private static final Duration RETENTION = Duration.ofHours(1);
 
   @TempDir Path directory;
 
@@ -76,10 +79,10 @@ final class DeletedKeysTest {
       }
       DeletedKeys deleted = store.deletedKeys();
 
-      deleted.prune(Instant.now());
+      deleted.prune(Instant.now(), RETENTION);
       assertThat(deleted.oldestTimeIfFull()).contains(deleted.list("").getFirst().deletedAt());
       assertThat(deleted.list("")).map(DeletedKeys.Entry::key).hasSize(63).doesNotContain("1");
-      deleted.prune(Instant.now().plus(DeletedKeys.RETENTION).plusSeconds(1));
+      deleted.prune(Instant.now().plus(RETENTION).plusSeconds(1), RETENTION);
       assertThat(deleted.list("")).isEmpty();
       assertThat(deleted.oldestTimeIfFull()).isEmpty();
     }

@@ -31,24 +31,40 @@ public final class KeyRecovery implements AdminHandler<DeletedKeysRequest> {
 
   private final DeletedKeys deleted;
   private final Supplier<AuditLog> audit;
+  private volatile Duration retention;
 
   /// Starts to record deletions. Create it before the node merges the changes of its peers. On a
   /// full disk, the node starts anyway.
-  public KeyRecovery(Store store, Supplier<AuditLog> audit) {
+  ///
+  /// @param retention how long to keep a deleted value; zero to keep none
+  public KeyRecovery(Store store, Duration retention, Supplier<AuditLog> audit) {
     this.audit = audit;
+    this.retention = retention;
     deleted = store.deletedKeys();
-    attempt(deleted::startRecording);
+    maintain();
   }
 
   /// Applies the limits until the result is closed.
   public Scheduler.Task start(Scheduler scheduler) {
     return scheduler.repeat(
-        "deleted-keys", MAINTENANCE_INTERVAL, MAINTENANCE_INTERVAL, () -> attempt(this::maintain));
+        "deleted-keys", MAINTENANCE_INTERVAL, MAINTENANCE_INTERVAL, this::maintain);
   }
 
-  private void maintain() {
-    deleted.startRecording();
-    deleted.prune(Instant.now());
+  /// Also removes the values that are older than the new retention.
+  public void setRetention(Duration newRetention) {
+    if (!newRetention.equals(retention)) {
+      retention = newRetention;
+      maintain();
+    }
+  }
+
+  private synchronized void maintain() {
+    attempt(retention.isZero() ? deleted::stopRecording : deleted::startRecording);
+    prune();
+  }
+
+  private void prune() {
+    attempt(() -> deleted.prune(Instant.now(), retention));
   }
 
   private static void attempt(Runnable work) {
@@ -64,6 +80,7 @@ public final class KeyRecovery implements AdminHandler<DeletedKeysRequest> {
 
   @Override
   public void handle(DeletedKeysRequest request, Replies replies) throws IOException {
+    prune();
     List<DeletedKeys.Entry> selected = select(deleted.list(request.key()), request);
     // Before a recovery, which removes entries.
     Instant completeSince =

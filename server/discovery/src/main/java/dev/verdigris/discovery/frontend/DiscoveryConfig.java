@@ -39,13 +39,15 @@ public record DiscoveryConfig(
   /// @param deregisterAfterMin the lower bound of `DeregisterCriticalServiceAfter`
   /// @param unsupervisedMax how long peers keep the instances of a node that is down
   /// @param restartMax how long peers keep this node's instances by their ports while it restarts
+  /// @param deletedKeyRetention how long this node keeps the values of deleted KV keys
   public record Limits(
       int servicesMax,
       int checksMax,
       Duration removeAfter,
       Duration deregisterAfterMin,
       Duration unsupervisedMax,
-      Duration restartMax) {
+      Duration restartMax,
+      Duration deletedKeyRetention) {
     public static final Duration UNSUPERVISED_DEFAULT = Duration.ofMinutes(10);
 
     public static final Duration RESTART_DEFAULT = Duration.ofSeconds(30);
