@@ -123,6 +123,26 @@ public final class KvCommand extends CommandGroup {
             + keys(isPrefix ? table().deletePrefix(normalized) : table().delete(normalized)));
   }
 
+  @Command(
+      name = "erase",
+      description =
+          "Erase the value of a deleted key on all nodes, so that `kv recover` cannot bring it"
+              + " back.")
+  void erase(@Parameters(paramLabel = "KEY", description = "The deleted key.") String key) {
+    String normalized = KvEntry.normalize(key);
+    if (normalized.isEmpty()) {
+      throw usageError("erase", "The key is empty");
+    }
+    var _ = ask(new DeletedKeysRequest(DeletedKeysRequest.Action.ERASE, normalized, false, null));
+    printLine(
+        "erased "
+            + TerminalText.visible(normalized)
+            + " on this node; the others follow when they receive the request");
+    printNotice(
+        "verdigris: the value remains in earlier backups, and in the free space of each node's"
+            + " database file until you run `verdigris db vacuum` there");
+  }
+
   @Command(name = "list", description = "List keys.")
   void list(
       @Parameters(

@@ -7,11 +7,14 @@ import dev.verdigris.cli.InProcessNode;
 import dev.verdigris.discovery.consulapi.kv.KvStore;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.OpenMode;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -214,7 +217,8 @@ class KvCommandTest {
       run(full, 0, "delete --recurse large/", "");
 
       assertThat(run(full, 0, "recover --recurse large/ --dry-run", "")).contains("--from BACKUP");
-      assertThat(run(full, 0, "recover --recurse large/", "")).contains("--from BACKUP");
+      assertThat(run(full, 0, "recover --recurse large/", ""))
+          .contains("recovered 64 keys", "--from BACKUP");
     }
   }
 
@@ -224,6 +228,34 @@ class KvCommandTest {
     assertThat(new Cli().execute(node.arguments("db", "vacuum"))).isZero();
     run(0, "delete vacuumed", "");
     run(0, "recover vacuumed", "");
+  }
+
+  @Test
+  void eraseRejectsAKeyThatIsNotDeleted() {
+    run(0, "put e/live x", "");
+
+    assertThat(run(1, "erase e/live", "")).contains("exists; delete it first");
+    assertThat(run(1, "erase e/typo", "")).contains("check its name");
+    run(2, "erase /", "");
+    assertThat(run(0, "get e/live", "")).isEqualTo("x\n");
+  }
+
+  @Test
+  void erasedValueCannotBeRecoveredAndIsInNoFileAfterAVacuum() throws IOException {
+    run(0, "put leaked -", "hunter2 ".repeat(2000));
+    run(0, "delete leaked", "");
+
+    assertThat(run(0, "erase /leaked", "")).contains("erased leaked", "db vacuum");
+    run(1, "recover leaked", "");
+    assertThat(new Cli().execute(node.arguments("db", "vacuum"))).isZero();
+
+    try (Stream<Path> files = Files.walk(home)) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        assertThat(Files.readString(file, StandardCharsets.ISO_8859_1).contains("hunter2"))
+            .as(file.toString())
+            .isFalse();
+      }
+    }
   }
 
   private static String run(int exitCode, String line, String input) {

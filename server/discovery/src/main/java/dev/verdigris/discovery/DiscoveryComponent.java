@@ -239,7 +239,7 @@ final class DiscoveryComponent implements Component<DiscoveryConfig> {
       started.add("catalog memory", memory);
       node.store().defineBuiltInView(CatalogTables.INSTANCES_VIEW, CatalogTables.INSTANCES_SELECT);
       HostsSetup.define(node);
-      started.add("deleted keys", keyRecovery.start(node.scheduler()));
+      keyRecovery.start(node.scheduler(), started);
       started.add("service registry", registry).start();
       node.setMemberNames(registry.health().names());
       started

@@ -10,6 +10,7 @@ import dev.verdigris.store.database.DeletedKeys;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -65,6 +66,20 @@ final class KeptValuesTest {
     node.start();
 
     eventually(() -> assertThat(keptOn(node)).isEmpty());
+  }
+
+  @Test
+  void erasureReachesARunningPeer() throws Exception {
+    TestNode peer = nodes.add("b").start();
+    node.execute("INSERT INTO discovery_kv VALUES ('leaked', 'secret', 0)");
+    eventually(() -> assertThat(peer.query("SELECT key FROM discovery_kv")).isNotEmpty());
+    node.execute("DELETE FROM discovery_kv");
+    eventually(() -> assertThat(keptOn(peer)).contains("leaked"));
+
+    node.context().store().deletedKeys().erase("leaked", Instant.now());
+
+    assertThat(keptOn(node)).containsExactly("old");
+    eventually(() -> assertThat(keptOn(peer)).doesNotContain("leaked"));
   }
 
   private void reloadWith(Duration retention) throws Exception {

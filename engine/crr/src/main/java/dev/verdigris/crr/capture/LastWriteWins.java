@@ -12,6 +12,7 @@ import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.crr.tables.TouchedRows;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.sqlite.Statement;
+import java.time.Instant;
 
 /// Makes the later write to a row of the KV table win. Each local write gets a causal length that
 /// is derived from its hybrid time, so the ordinary merge rule selects it, also on nodes of older
@@ -58,6 +59,12 @@ public final class LastWriteWins {
   public static boolean isCollectable(ReplicatedTable table, long causalLength, long seconds) {
     return !isTime(table, causalLength)
         || collectionBound(table, causalLength) / LENGTHS_PER_SECOND < seconds;
+  }
+
+  /// Returns when the write with a causal length was made.
+  public static Instant timeOf(long causalLength) {
+    long nanos = causalLength % LENGTHS_PER_SECOND * 1_000_000_000 / LENGTHS_PER_SECOND;
+    return Instant.ofEpochSecond(causalLength / LENGTHS_PER_SECOND, nanos);
   }
 
   private static boolean isTime(ReplicatedTable table, long causalLength) {

@@ -176,11 +176,25 @@ public final class DiscardLog {
     return changed;
   }
 
+  /// Removes the entries of a row that were written until a time, in Unix milliseconds.
+  ///
+  /// @return the rows that were removed
+  public List<RowKey> erase(RowKey row, long untilMillis) {
+    String delete =
+        "DELETE FROM %s WHERE table_name = ?1 AND pk = ?2 AND written_at <= %s RETURNING id"
+            .formatted(NAME, TIME.formatted(3));
+    return sql.query(delete, row.table(), row.key().bytes(), untilMillis).map(DiscardLog::keyOf);
+  }
+
+  private static RowKey keyOf(Statement entry) {
+    return new RowKey(NAME, PackedKey.pack(List.of(SqlValue.of(entry.columnLong(0)))));
+  }
+
   private void addIds(List<RowKey> rows, long after, long until) {
     Statement ids = sql.get("SELECT id FROM " + NAME + " WHERE id > ?1 AND id <= ?2");
     ids.bindLong(1, after).bindLong(2, until);
     while (ids.step()) {
-      rows.add(new RowKey(NAME, PackedKey.pack(List.of(SqlValue.of(ids.columnLong(0))))));
+      rows.add(keyOf(ids));
     }
     ids.reset();
   }

@@ -14,6 +14,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /// Keeps the last value of each key that is deleted from the KV table, by a client or by a merge, so
 /// that the deletion can be undone. Thread-safe.
@@ -28,6 +29,9 @@ public final class DeletedKeys {
 
   /// Pruning stops below the limit by up to the size of one entry.
   private static final long FULL_BYTES_MIN = BYTES_MAX - (1 << 20);
+
+  /// The space of the [ProtectedRecords] that map a key to the time until which its values are erased.
+  private static final String ERASURES = "erased_keys";
 
   private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(30);
   private static final String NAME = DeletedKeyTable.NAME;
@@ -137,6 +141,39 @@ public final class DeletedKeys {
       insert.run();
     }
     return session.changes() > 0;
+  }
+
+  /// Erases the kept value and the discarded writes of a deleted key on this node, and writes a
+  /// replicated record, with which [#applyErasures] does the same on the others. Later values are not affected.
+  ///
+  /// @throws IllegalArgumentException if the key exists, or this node has no record of it
+  public void erase(String key, Instant now) {
+    Instant until =
+        writer.callLocal(
+            Deadline.after(WRITE_TIMEOUT),
+            replica -> DeletedKeyTable.erasureTime(replica, key, now));
+    Instant oldest = now.minus(RETENTION_MAX);
+    store
+        .protectedRecords()
+        .update(
+            ERASURES,
+            records -> {
+              records.values().removeIf(time -> Instant.parse(time).isBefore(oldest));
+              records.put(key, until.toString());
+            });
+    applyErasures();
+  }
+
+  /// Removes the values that any node has [erased][#erase].
+  public void applyErasures() {
+    var erasures = new TreeMap<String, Instant>();
+    store
+        .protectedRecords()
+        .read(ERASURES)
+        .forEach((key, time) -> erasures.put(key, Instant.parse(time)));
+    if (!erasures.isEmpty()) {
+      writer.runLocal(replica -> DeletedKeyTable.erase(replica, erasures));
+    }
   }
 
   /// Removes the entries beyond the retention or the size limit.

@@ -1,13 +1,21 @@
 package dev.verdigris.store.replica;
 
 import dev.verdigris.crr.capture.LastWriteWins;
+import dev.verdigris.crr.tables.ClockRow;
 import dev.verdigris.crr.tables.Names;
+import dev.verdigris.crr.tables.ReplicatedTable;
+import dev.verdigris.crr.tables.RowKey;
 import dev.verdigris.crr.types.SqlValues;
+import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.SqlValue;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.store.ProtectedNames;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// The local table with the last value of each deleted KV key, which clients cannot read.
 ///
@@ -67,6 +75,51 @@ public final class DeletedKeyTable {
   /// Removes all entries, and records no further deletions. Idempotent.
   public static void stopRecording(ReplicaCore replica) {
     replica.writeLocalState(connection -> connection.exec(CREATE + STOP));
+  }
+
+  /// Returns the time to which [#erase] must reach to cover the last deletion of a key.
+  ///
+  /// @throws IllegalArgumentException if the key exists, or this node has no record of it
+  public static Instant erasureTime(ReplicaCore replica, String key, Instant now) {
+    ClockRow clock = clockOf(replica, key);
+    if (clock == null) {
+      throw new IllegalArgumentException(
+          "this node knows of no deletion of the key "
+              + key
+              + "; check its name, or delete it first");
+    } else if (clock.isAlive()) {
+      throw new IllegalArgumentException("the key " + key + " exists; delete it first");
+    }
+    Instant deletedAt = LastWriteWins.timeOf(clock.causalLength());
+    return deletedAt.isAfter(now) ? deletedAt : now;
+  }
+
+  /// Removes the entries and the discarded writes of keys, each until a time. That is compared with
+  /// when the writer deleted the key, because this node may have applied the deletion much later.
+  public static void erase(ReplicaCore replica, Map<String, Instant> erasures) {
+    replica.writeLocalState(_ -> erasures.forEach((key, until) -> erase(replica, key, until)));
+  }
+
+  private static void erase(ReplicaCore replica, String key, Instant until) {
+    ClockRow clock = clockOf(replica, key);
+    if (clock == null || !LastWriteWins.timeOf(clock.causalLength()).isAfter(until)) {
+      replica.engine().sql().get("DELETE FROM " + NAME + " WHERE key = ?1").bindText(1, key).run();
+    }
+    List<RowKey> discarded =
+        replica.engine().discardLog().erase(new RowKey(KV, pack(key)), until.toEpochMilli());
+    if (!discarded.isEmpty()) {
+      replica.transactions().recordLocalRows(discarded);
+    }
+  }
+
+  private static @Nullable ClockRow clockOf(ReplicaCore replica, String key) {
+    replica.engine().refresh();
+    ReplicatedTable table = replica.engine().tables().find(KV);
+    return table == null ? null : ClockRow.find(replica.engine().sql(), table, pack(key));
+  }
+
+  private static PackedKey pack(String key) {
+    return PackedKey.pack(List.of(SqlValue.of(key)));
   }
 
   /// Returns all kept values, by key.

@@ -3,7 +3,10 @@ package dev.verdigris.store.database;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.verdigris.model.ActorId;
 import dev.verdigris.store.Deadline;
+import dev.verdigris.store.ReplicaConfig;
+import dev.verdigris.store.StoreConfig;
 import dev.verdigris.store.testing.TestStores;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -26,7 +29,9 @@ final class DeletedKeysTest {
   @TempDir Path directory;
 
   private Store open(int actor) {
-    Store store = TestStores.open(directory.resolve(actor + ".db"), actor, List.of(KV));
+    var config =
+        StoreConfig.of(ReplicaConfig.file(directory.resolve(actor + ".db"), new ActorId(0, actor)));
+    Store store = TestStores.open(config, TestStores.systemClock(), List.of(KV));
     store.deletedKeys().startRecording();
     return store;
   }
@@ -85,6 +90,61 @@ final class DeletedKeysTest {
       deleted.prune(Instant.now().plus(RETENTION).plusSeconds(1), RETENTION);
       assertThat(deleted.list("")).isEmpty();
       assertThat(deleted.oldestTimeIfFull()).isEmpty();
+    }
+  }
+
+  @Test
+  void erasureCoversADeletionThatAPeerAppliesLaterButNoLaterDeletion() {
+    try (Store origin = open(1);
+        Store peer = open(2)) {
+      TestStores.write(
+          origin, "INSERT INTO discovery_kv VALUES ('a', 'leaked', 0), ('b', 'other', 0)");
+      TestStores.replicate(origin, peer);
+      TestStores.write(origin, "DELETE FROM discovery_kv");
+      origin.deletedKeys().erase("a", Instant.now().minusSeconds(60)); // This clock is behind.
+      assertThat(replicateAndList(origin, peer)).containsExactly("b");
+
+      TestStores.write(origin, "INSERT INTO discovery_kv VALUES ('a', 'new', 0)");
+      TestStores.replicate(origin, peer);
+      TestStores.write(origin, "DELETE FROM discovery_kv");
+      assertThat(replicateAndList(origin, peer)).containsExactlyInAnyOrder("a", "b");
+    }
+  }
+
+  private static Stream<String> replicateAndList(Store origin, Store peer) {
+    TestStores.replicate(origin, peer);
+    peer.deletedKeys().applyErasures();
+    return peer.deletedKeys().list("").stream().map(DeletedKeys.Entry::key);
+  }
+
+  @Test
+  void erasureRemovesTheDiscardedWritesOfItsKey() {
+    String discarded = "SELECT DISTINCT key FROM verdigris_discarded_writes ORDER BY 1";
+    try (Store origin = open(1);
+        Store peer = open(2)) {
+      TestStores.write(peer, "INSERT INTO discovery_kv VALUES ('a', 'lost', 0), ('b', 'lost', 0)");
+      TestStores.write(
+          origin, "INSERT INTO discovery_kv VALUES ('a', 'leaked', 0), ('b', 'won', 0)");
+      TestStores.replicate(origin, peer);
+      assertThat(TestStores.select(peer, discarded)).hasSize(2);
+
+      TestStores.write(origin, "DELETE FROM discovery_kv");
+      origin.deletedKeys().erase("a", Instant.now());
+
+      assertThat(replicateAndList(origin, peer)).containsExactly("b");
+      assertThat(TestStores.select(peer, discarded)).containsExactly("[\"b\"]");
+    }
+  }
+
+  @Test
+  void erasureRemovesTheRecordsOfOldErasures() {
+    try (Store store = open(1)) {
+      TestStores.write(
+          store, "INSERT INTO discovery_kv (key) VALUES ('a'), ('b')", "DELETE FROM discovery_kv");
+      store.deletedKeys().erase("a", Instant.now());
+      store.deletedKeys().erase("b", Instant.now().plus(DeletedKeys.RETENTION_MAX).plusSeconds(1));
+
+      assertThat(store.protectedRecords().read("erased_keys")).containsOnlyKeys("b");
     }
   }
 

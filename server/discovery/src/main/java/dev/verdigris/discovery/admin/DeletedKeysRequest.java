@@ -8,7 +8,7 @@ import java.time.Instant;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Lists or recovers deleted keys. The node replies with a [Reply] for each.
+/// Lists, recovers or erases deleted keys. The node replies with a [Reply] for each.
 ///
 /// @param since only keys that were deleted at or after this time are selected
 public record DeletedKeysRequest(
@@ -17,7 +17,9 @@ public record DeletedKeysRequest(
 
   public enum Action {
     LIST("Deleted"),
-    RECOVER("Recover");
+    RECOVER("Recover"),
+    /// Applies to one key, and replies with its entry if this node had one.
+    ERASE("Erase");
 
     private final String wireName;
 
@@ -26,7 +28,7 @@ public record DeletedKeysRequest(
     }
   }
 
-  /// A key that is deleted, or has been recovered.
+  /// A key that is deleted, or has been recovered or erased.
   ///
   /// @param isAtLimit whether the size limit may have removed other keys of the same deletion
   public record Reply(String key, Instant deletedAt, boolean isAtLimit) implements AdminReply {

@@ -8,9 +8,11 @@ import dev.verdigris.admin.AdminHandler.Replies;
 import dev.verdigris.component.Auditor;
 import dev.verdigris.component.Component;
 import dev.verdigris.node.lifecycle.Scheduler;
+import dev.verdigris.node.lifecycle.ShutdownStack;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.StoreException;
 import dev.verdigris.store.database.DeletedKeys;
+import dev.verdigris.store.database.ProtectedRecords;
 import dev.verdigris.store.database.Store;
 import java.io.IOException;
 import java.time.Duration;
@@ -19,6 +21,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 /// Maintains the node's record of deleted keys, and executes the requests for it. Thread-safe.
@@ -31,6 +34,8 @@ public final class KeyRecovery implements AdminHandler<DeletedKeysRequest> {
 
   private final DeletedKeys deleted;
   private final Supplier<AuditLog> audit;
+  private final ProtectedRecords records;
+  private final AtomicBoolean areErasuresRequested = new AtomicBoolean();
   private volatile Duration retention;
 
   /// Starts to record deletions. Create it before the node merges the changes of its peers. On a
@@ -41,13 +46,28 @@ public final class KeyRecovery implements AdminHandler<DeletedKeysRequest> {
     this.audit = audit;
     this.retention = retention;
     deleted = store.deletedKeys();
-    maintain();
+    records = store.protectedRecords();
+    attempt(this::switchRecording);
   }
 
-  /// Applies the limits until the result is closed.
-  public Scheduler.Task start(Scheduler scheduler) {
-    return scheduler.repeat(
-        "deleted-keys", MAINTENANCE_INTERVAL, MAINTENANCE_INTERVAL, this::maintain);
+  /// Applies the limits and the erasures of other nodes until `resources` is closed.
+  public void start(Scheduler scheduler, ShutdownStack resources) {
+    resources.add(
+        "deleted keys",
+        scheduler.repeat("deleted-keys", Duration.ZERO, MAINTENANCE_INTERVAL, this::maintain));
+    resources.add("erased keys", records.onChange(this::requestErasures)::run);
+  }
+
+  /// Does not block.
+  private void requestErasures() {
+    if (!areErasuresRequested.getAndSet(true)) {
+      Thread.ofVirtual().name("erased-keys").start(this::applyErasures);
+    }
+  }
+
+  private synchronized void applyErasures() {
+    areErasuresRequested.set(false);
+    attempt(deleted::applyErasures);
   }
 
   /// Also removes the values that are older than the new retention.
@@ -59,12 +79,17 @@ public final class KeyRecovery implements AdminHandler<DeletedKeysRequest> {
   }
 
   private synchronized void maintain() {
-    attempt(retention.isZero() ? deleted::stopRecording : deleted::startRecording);
-    prune();
+    attempt(this::switchRecording);
+    attempt(deleted::applyErasures);
+    attempt(() -> deleted.prune(Instant.now(), retention));
   }
 
-  private void prune() {
-    attempt(() -> deleted.prune(Instant.now(), retention));
+  private void switchRecording() {
+    if (retention.isZero()) {
+      deleted.stopRecording();
+    } else {
+      deleted.startRecording();
+    }
   }
 
   private static void attempt(Runnable work) {
@@ -80,7 +105,7 @@ public final class KeyRecovery implements AdminHandler<DeletedKeysRequest> {
 
   @Override
   public void handle(DeletedKeysRequest request, Replies replies) throws IOException {
-    prune();
+    attempt(deleted::applyErasures); // A deletion may have arrived after its erasure.
     List<DeletedKeys.Entry> selected = select(deleted.list(request.key()), request);
     // Before a recovery, which removes entries.
     Instant completeSince =
@@ -89,6 +114,7 @@ public final class KeyRecovery implements AdminHandler<DeletedKeysRequest> {
         switch (request.action()) {
           case LIST -> selected;
           case RECOVER -> recover(selected, request, Auditor.ofAdmin(audit.get(), replies));
+          case ERASE -> erase(selected, request, Auditor.ofAdmin(audit.get(), replies));
         };
     for (DeletedKeys.Entry each : result) {
       replies.send(
@@ -105,6 +131,17 @@ public final class KeyRecovery implements AdminHandler<DeletedKeysRequest> {
       auditor.record(Action.RECOVER_KEYS, target, keys(written.size()));
     }
     return written;
+  }
+
+  private List<DeletedKeys.Entry> erase(
+      List<DeletedKeys.Entry> selected, DeletedKeysRequest request, Auditor auditor) {
+    if (request.isPrefix() || request.since() != null) {
+      throw new IllegalArgumentException(
+          "Erase applies to one key; omit since, and set recurse to false");
+    }
+    deleted.erase(request.key(), Instant.now());
+    auditor.record(Action.DELETE_KEYS, Target.named(request.key()), "erased its kept value");
+    return selected;
   }
 
   /// @param withPrefix oldest first
