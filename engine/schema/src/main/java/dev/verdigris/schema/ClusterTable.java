@@ -16,6 +16,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -36,7 +37,8 @@ final class ClusterTable {
   private static final int KEY_COLUMNS = 3;
 
   /// `past` lists the definitions that the current one replaced, so that a node can distinguish a
-  /// successor of its own definition from a concurrent one.
+  /// successor of its own definition from a concurrent one. In the row of a table's name, it is the
+  /// previous name.
   private static final String CREATE =
       "CREATE TABLE "
           + NAME
@@ -67,8 +69,10 @@ final class ClusterTable {
   /// Like [#AFTER_DROP], for a rename. The row holds the new name.
   private static final String AFTER_RENAME = " AFTER RENAME ";
 
-  /// The name in a row of [#AFTER_RENAME] that declares its two identities to be [one table][#link].
-  private static final String SAME_TABLE = "same table";
+  /// The names in rows of [#AFTER_RENAME] that [declare][#link] two identities to be one table.
+  private static final String COPIED_TO = "copied to";
+
+  private static final String HEIR_OF = "heir of";
 
   /// The number of former holders of a name that a statement restates. A node that misses the drop
   /// of an earlier one shows both until that drop arrives.
@@ -234,11 +238,32 @@ final class ClusterTable {
     if (row.kind() != SchemaElement.Kind.INDEX) {
       String mark =
           row.kind() == SchemaElement.Kind.TABLE
-              ? lineage(elements).dropOf(row.table()).mark()
+              ? TableLineage.markOfDrop(successorOf(row.table(), elements))
               : "";
       writeAttribute(row.table(), row.id(), RETIRED, mark);
       tablesWithIdentity(row.table()).forEach(engine.replacedWrites()::addTable);
     }
+  }
+
+  /// Returns the identity of another table that has the name which a table had before its latest rename.
+  @Nullable String successorOf(String identity, ClusterElements elements) {
+    String query =
+        "SELECT past FROM " + NAME + " WHERE tbl = ?1 AND kind = ?2 AND past IS NOT NULL";
+    return sql.query(query, identity, SchemaElement.Kind.TABLE + RENAMED).texts().stream()
+        .filter(elements::isLive)
+        .map(elements::identity)
+        .filter(other -> !other.equals(identity))
+        .findAny()
+        .orElse(null);
+  }
+
+  /// Records the name that a table had before the rename that was just stored.
+  void setFormerName(String identity, String name) {
+    sql.get("UPDATE " + NAME + " SET past = ?3 WHERE tbl = ?1 AND kind = ?2")
+        .bindText(1, identity)
+        .bindText(2, SchemaElement.Kind.TABLE + RENAMED)
+        .bindText(3, name)
+        .run();
   }
 
   /// Puts the drop of a table into the local version again. Receivers then know that the version's
@@ -260,39 +285,50 @@ final class ClusterTable {
     clearApplied(identity);
   }
 
-  /// Declares that another identity stands for the same table; see [TableLineage].
+  /// Declares that the copy of a rebuild in place stands for the same table.
   ///
-  /// The row restates a rename of the other identity to its initial name. For every release, that
-  /// uses up the identity's generation, and changes nothing if the identity is live.
-  void link(String identity, String other) {
-    var id = new SchemaElement.Id(SchemaElement.Kind.TABLE, SAME_TABLE);
-    writeAttribute(identity, id, AFTER_RENAME + other, Identities.initialName(other));
+  /// @param takesName whether the table gets the name under which the copy was created
+  void linkCopy(String identity, String copy, boolean takesName) {
+    link(identity, COPIED_TO, copy);
+    if (takesName) {
+      link(identity, "", copy); // an ordinary restatement
+    }
   }
 
-  /// Records that a table has taken the place of a dropped one.
-  void restateDrop(String identity, String dropped, String name) {
+  /// Declares that a new table takes the place of a dropped one.
+  void linkHeir(String identity, String dropped, String name) {
+    link(identity, HEIR_OF, dropped);
     writeAttribute(identity, SchemaElement.Id.TABLE, AFTER_DROP + dropped, name);
+  }
+
+  /// Writes a relation of [TableLineage], as a restated rename of the other identity to its initial name.
+  /// For every release, that uses up the identity's generation, and changes nothing if it is live.
+  private void link(String identity, String relation, String other) {
+    var id = new SchemaElement.Id(SchemaElement.Kind.TABLE, relation);
+    writeAttribute(identity, id, AFTER_RENAME + other, Identities.initialName(other));
   }
 
   /// Reads how the identities of tables have succeeded each other.
   TableLineage lineage(ClusterElements elements) {
     var relations = new ArrayList<TableLineage.Relation>();
-    var drops = new TreeMap<String, TableLineage.Drop>();
+    var drops = new TreeMap<String, String>();
     Statement rows =
         sql.get("SELECT tbl, kind, name, definition FROM " + NAME + " WHERE kind GLOB 'TABLE *'");
     while (rows.step()) {
       String table = rows.requireText(0);
       String attribute = rows.requireText(1).substring(SchemaElement.Kind.TABLE.name().length());
       if (attribute.equals(RETIRED)) {
-        drops.put(table, TableLineage.Drop.withMark(rows.columnText(3)));
+        drops.put(table, Objects.requireNonNullElse(rows.columnText(3), ""));
       } else if (attribute.startsWith(AFTER_DROP)) {
         String other = attribute.substring(AFTER_DROP.length());
         relations.add(new TableLineage.Relation(table, TableLineage.Kind.AFTER_DROP, other));
       } else if (attribute.startsWith(AFTER_RENAME)) {
         TableLineage.Kind kind =
-            rows.requireText(2).equals(SAME_TABLE)
-                ? TableLineage.Kind.SAME_TABLE
-                : TableLineage.Kind.AFTER_RENAME;
+            switch (rows.requireText(2)) {
+              case COPIED_TO -> TableLineage.Kind.COPIED_TO;
+              case HEIR_OF -> TableLineage.Kind.HEIR_OF;
+              default -> TableLineage.Kind.AFTER_RENAME;
+            };
         relations.add(
             new TableLineage.Relation(table, kind, attribute.substring(AFTER_RENAME.length())));
       }

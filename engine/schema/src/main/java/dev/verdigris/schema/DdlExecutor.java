@@ -155,11 +155,13 @@ final class DdlExecutor {
 
   /// Removes a table that the transaction has created as a copy of another, without retiring its
   /// identity. On a node where the same migration has replaced the table, that is the table's identity.
-  void eraseCopy(String copy, String table) {
+  ///
+  /// @param takesName whether the table is about to get the copy's name
+  void eraseCopy(String copy, String table, boolean takesName) {
     ClusterElements elements = schemaTable.elements();
     dropTable(copy, false, elements);
     schemaTable.erase(elements.identity(copy));
-    schemaTable.link(elements.identity(table), elements.identity(copy));
+    schemaTable.linkCopy(elements.identity(table), elements.identity(copy), takesName);
   }
 
   private void renameTable(
@@ -176,6 +178,7 @@ final class DdlExecutor {
           Code.DEFINED_TWICE, "other nodes already have a table '" + name + "'; use another name");
     }
     rename(table, SchemaElement.Id.TABLE, name, elements);
+    schemaTable.setFormerName(elements.identity(table), table);
     materializer.materialize(name, keepDisplacedNames(table, elements));
     completeChange(name, after);
   }

@@ -7,6 +7,7 @@ import dev.verdigris.schema.SchemaElement.Id;
 import dev.verdigris.schema.SchemaElement.Kind;
 import dev.verdigris.sql.Name;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -76,15 +77,14 @@ final class SplitTables {
   private boolean recreateIfLost(String dropped, ClusterElements elements, TableLineage lineage) {
     Namespace tables = elements.naming().tables();
     var marks = new DropMarks(engine.sql(), engine.tables());
-    TableLineage.Relation loss =
+    TableLineage.Rebuild loss =
         lineage.findLoss(
             dropped,
             storedAs(dropped).anyMatch(marks::hasLiveRows),
             copy -> storedAs(copy).anyMatch(marks::hasRowsDeletedByDrop));
     // A rebuild that begins with a rename leaves the original with a temporary name.
     String name =
-        tables.requestedName(
-            loss != null && loss.kind() == TableLineage.Kind.AFTER_RENAME ? loss.table() : dropped);
+        tables.requestedName(loss != null && loss.isRenamedFirst() ? loss.copy() : dropped);
     if (elements.tables().stream().filter(elements::isLive).anyMatch(Name.of(name)::is)) {
       droppedDefinitions.remove(dropped);
       return false;
@@ -98,12 +98,22 @@ final class SplitTables {
     for (SchemaElement element : droppedDefinitions.of(dropped)) {
       schemaTable.write(translate(element, heir, columns), elements);
     }
-    for (String former : lineage.withOriginals(loss.table())) {
-      schemaTable.restateDrop(heir, former, name);
-      schemaTable.link(heir, former);
+    for (String former : lineage.identitiesOf(loss)) {
+      schemaTable.linkHeir(heir, former, name);
+      shareColumnNames(dropped, former, elements);
     }
     droppedDefinitions.remove(dropped);
     return true;
+  }
+
+  /// Lets the rows of another dropped identity find their columns even if they arrive before its renames.
+  private void shareColumnNames(String dropped, String other, ClusterElements elements) {
+    Map<Id, String> known = elements.naming().rows(other).renames();
+    elements.naming().rows(dropped).renames().entrySet().stream()
+        .filter(
+            rename -> rename.getKey().kind() == Kind.COLUMN && !known.containsKey(rename.getKey()))
+        .sorted(Comparator.comparing(rename -> rename.getKey().name()))
+        .forEach(rename -> schemaTable.rename(other, rename.getKey(), rename.getValue()));
   }
 
   /// Moves the columns and indexes that a table's drop had not seen, unless the heir has or had them.

@@ -149,7 +149,8 @@ final class TableRebuild {
     executor.beginRedefinition(after, interim.sql());
     rows.writeDifferences();
 
-    executor.eraseCopy(replacement.name(), table); // frees the names of its indexes
+    // This also frees the names of the copy's indexes.
+    executor.eraseCopy(replacement.name(), table, name.equals(replacement.name()));
     executor.finishRedefinition(after);
     if (!name.equals(table)) {
       execute("ALTER TABLE %s RENAME TO %s", table, name);

@@ -27,6 +27,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ReplayedMigrationTest {
   private static final String OFF = "PRAGMA foreign_keys = OFF";
   private static final String CREATE = "CREATE TABLE t(id INTEGER PRIMARY KEY, name TEXT)";
+  private static final List<String> CREATE_AND_RENAME =
+      List.of(CREATE.replace(" t(", " initial("), "ALTER TABLE initial RENAME TO t");
   private static final String COLUMNS = "id INTEGER PRIMARY KEY, name TEXT NOT NULL";
   private static final String ROWS = "SELECT id, name FROM t ORDER BY id";
   private static final String TABLES =
@@ -136,6 +138,18 @@ class ReplayedMigrationTest {
     assertOnAll(ROWS, "1,both 2,a 3,b");
   }
 
+  @ParameterizedTest
+  @MethodSource("ordersAndUnits")
+  void tableThatWasCreatedUnderAnotherNameKeepsAllRows(Order order, Unit one, Unit other) {
+    b.apply(run(a, CREATE_AND_RENAME.toArray(String[]::new)));
+    migrate(a, one, List.of(order.rebuild(COLUMNS)));
+    run(a, "INSERT INTO t VALUES (1, 'a')");
+    migrate(b, other, List.of(order.rebuild(COLUMNS)));
+    run(b, "INSERT INTO t VALUES (2, 'b')");
+
+    assertOnAll(ROWS, "1,a 2,b");
+  }
+
   /// Leaves `a` with the original, and `b` with the copy.
   private void split() {
     migrate(a, Unit.MIGRATION, createAndRebuild(Order.RENAME_LAST));
@@ -197,6 +211,19 @@ class ReplayedMigrationTest {
   }
 
   @Test
+  void copySurvivesIfItArrivesBeforeTheDropOfAnOriginalWithItsName() {
+    b.apply(run(a, CREATE_AND_RENAME.toArray(String[]::new)));
+    migrate(a, Unit.MIGRATION, List.of(Order.RENAME_FIRST.rebuild(COLUMNS)));
+    run(a, "INSERT INTO t VALUES (1, 'a')");
+    List<Changeset> steps =
+        migrate(b, Unit.STATEMENT, List.of(Order.RENAME_FIRST.rebuild(COLUMNS)));
+
+    a.apply(steps.subList(1, 2));
+
+    assertOnAll(ROWS, "1,a");
+  }
+
+  @Test
   void rebuildsOfTwoTablesWithOneNameForTheCopyStayApart() {
     b.apply(run(a, CREATE, CREATE.replace(" t(", " u(")));
     migrate(a, Unit.MIGRATION, List.of(Order.RENAME_LAST.rebuild(COLUMNS)));
@@ -213,8 +240,13 @@ class ReplayedMigrationTest {
   /// Returns the versions of a node of release 0.7.0 that has created the table, rebuilt it in place,
   /// and then run more statements. It drops the copy, and marks no drop.
   private List<Changeset> rebuildAsEarlierRelease(Order order, String... later) {
+    return rebuildAsEarlierRelease(List.of(CREATE), order, later);
+  }
+
+  private List<Changeset> rebuildAsEarlierRelease(
+      List<String> creation, Order order, String... later) {
     Replica old = group.open();
-    run(old, CREATE);
+    run(old, creation.toArray(String[]::new));
     List<String> steps =
         order == Order.RENAME_LAST
             ? List.of("CREATE TABLE new_t(" + COLUMNS + ")", "DROP TABLE new_t")
@@ -272,6 +304,17 @@ class ReplayedMigrationTest {
     assertOnAll(ROWS, "1,a 2,old");
   }
 
+  @Test
+  void renamedTableWhoseCopyAnEarlierReleaseHasDroppedSurvivesAReplacingReplay() {
+    a.apply(rebuildAsEarlierRelease(CREATE_AND_RENAME, Order.RENAME_FIRST));
+    run(a, "INSERT INTO t VALUES (1, 'a')");
+
+    migrate(b, Unit.STATEMENT, List.of(CREATE_AND_RENAME, Order.RENAME_FIRST.rebuild(COLUMNS)));
+    run(b, "INSERT INTO t VALUES (2, 'b')");
+
+    assertOnAll(ROWS, "1,a 2,b");
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void dropOfARebuiltTableWinsOverAConcurrentInsert(boolean isReplaced) {
@@ -321,7 +364,8 @@ class ReplayedMigrationTest {
   }
 
   private static List<List<String>> randomHistory(Random random) {
-    var history = new ArrayList<>(List.of(List.of(CREATE)));
+    var history =
+        new ArrayList<>(List.of(random.nextBoolean() ? List.of(CREATE) : CREATE_AND_RENAME));
     String columns = COLUMNS;
     for (int step = 0; step < 4; step++) {
       switch (random.nextInt(6)) {
