@@ -10,6 +10,7 @@ import dev.verdigris.crr.conflicts.Conflicts;
 import dev.verdigris.crr.conflicts.ExpressionFailures;
 import dev.verdigris.crr.conflicts.MergedConstraint;
 import dev.verdigris.crr.conflicts.PendingAction;
+import dev.verdigris.crr.conflicts.Placeholder;
 import dev.verdigris.crr.conflicts.RowPlacement;
 import dev.verdigris.crr.conflicts.Uniqueness;
 import dev.verdigris.crr.discards.DiscardLog;
@@ -508,6 +509,11 @@ public final class Engine implements AutoCloseable {
     sql.get("DELETE" + definitionIn.formatted(Names.quoted(schema.clock())))
         .bindText(1, table.identity())
         .run();
+  }
+
+  /// Records that the local transaction discards a value which its client could not see.
+  public void recordLostValue(String table, Placeholder lost) {
+    schemaDiscards.recordLostValue(table, lost, capture.version());
   }
 
   /// Returns whether any replicated row was modified.

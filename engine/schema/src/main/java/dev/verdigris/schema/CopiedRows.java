@@ -10,8 +10,8 @@ import java.util.stream.Collectors;
 
 /// Gives a table the rows of its copy, by writing only what differs.
 ///
-/// The client has copied what the table showed. A row that was hidden, and a value that had a
-/// placeholder, therefore differ although the client has not changed them. They are kept.
+/// The client has copied what the table showed. A row that was hidden, and a value that its column
+/// could not show, therefore differ although the client has not changed them. They are kept.
 final class CopiedRows {
   /// Holds the rows that the table showed.
   private static final String SHOWN = Names.TABLE_PREFIX + "shown";

@@ -1,6 +1,7 @@
 package dev.verdigris.schema;
 
 import dev.verdigris.crr.Engine;
+import dev.verdigris.crr.conflicts.Placeholder;
 import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.crr.tables.UnwrittenCells;
@@ -91,6 +92,9 @@ final class DdlExecutor {
       return List.of(table);
     }
     if (after == null) {
+      // If a copy replaces the table, it has the placeholders instead of these values.
+      Placeholder.findAll(engine.sql(), Objects.requireNonNull(engine.tables().find(table)))
+          .forEach(lost -> engine.recordLostValue(table, lost));
       dropTable(table, enforcesForeignKeys, elements);
       return List.of(table);
     }

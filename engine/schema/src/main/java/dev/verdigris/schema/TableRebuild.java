@@ -143,6 +143,8 @@ final class TableRebuild {
         (from, to) -> execute("ALTER TABLE %s RENAME COLUMN %s TO %s", table, from, to));
     ParsedSchema.Table after = definitionAfter(executor.definitionOf(table));
 
+    new CopiedPlaceholders(engine, replacement, this::isCopied).restoreFrom(table);
+
     // The old rows need not fit the new constraints, nor the new rows the old ones.
     var rows = new CopiedRows(engine, table, replacement.name());
     var interim = new InterimDefinition(after, TableColumns.of(engine.sql(), replacement.name()));
@@ -155,6 +157,12 @@ final class TableRebuild {
     if (!name.equals(table)) {
       execute("ALTER TABLE %s RENAME TO %s", table, name);
     }
+  }
+
+  /// @param from a column of the table, by its new name
+  private boolean isCopied(String from, String to) {
+    String source = copy.copied().get(to);
+    return source == null ? from.equals(to) : from.equals(newNameOf(source));
   }
 
   private void execute(String format, String... names) {

@@ -217,6 +217,11 @@ public final class Capture {
     touched.removeIf(isOmitted);
   }
 
+  /// Returns the number of the local version that is being captured.
+  public long version() {
+    return pendingVersion;
+  }
+
   public TouchedRows touched() {
     return touched;
   }

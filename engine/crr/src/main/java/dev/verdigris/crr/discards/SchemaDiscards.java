@@ -1,5 +1,6 @@
 package dev.verdigris.crr.discards;
 
+import dev.verdigris.crr.conflicts.Placeholder;
 import dev.verdigris.crr.tables.ClockRow;
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.KeyBinder;
@@ -55,6 +56,20 @@ public final class SchemaDiscards {
     if (detector != null) {
       detector.afterDrop(table, column);
     }
+  }
+
+  /// Records the written value behind a placeholder, which a local version is about to drop or overwrite.
+  public void recordLostValue(String table, Placeholder lost, long version) {
+    Row row = Objects.requireNonNull(read(new RowKey(table, lost.key())));
+    new DiscardDetector(sql, sites, log, Sites.OWN, version, log.wallTime(), null)
+        .addCell(
+            Cause.DROP,
+            row.table(),
+            row.key(),
+            row.clock().cells(),
+            row.table().columns().indexOf(lost.column()),
+            lost.written(),
+            null);
   }
 
   /// Runs the resolution of a conflict, and records the rows that it deletes and the foreign keys

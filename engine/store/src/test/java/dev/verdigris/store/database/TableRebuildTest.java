@@ -19,6 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -299,6 +300,72 @@ class TableRebuildTest {
     migrate(rebuild(SAME_COLUMNS, "* FROM t"));
 
     assertOnAll("SELECT name FROM t WHERE id > 3", "same same");
+  }
+
+  /// Creates a table `t` in which row 2 has lost the value 555 of `n` to row 1.
+  private void createConflict(String constraints) {
+    b.apply(
+        run(
+            a,
+            "DROP TABLE t",
+            "CREATE TABLE t(id INTEGER PRIMARY KEY, n INT " + constraints + ")"));
+    run(a, "INSERT INTO t VALUES (1, 555)");
+    run(b, "INSERT INTO t VALUES (2, 555)");
+    group.syncAll();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "NOT NULL UNIQUE | n TEXT NOT NULL UNIQUE | n | n",
+        "UNIQUE | n TEXT UNIQUE | n | n",
+        "NOT NULL UNIQUE | n TEXT NOT NULL UNIQUE | CAST(n AS TEXT) | n",
+        "NOT NULL UNIQUE | m TEXT NOT NULL UNIQUE | n | m",
+        "NOT NULL UNIQUE | n INT UNIQUE, m TEXT | n, n | m"
+      })
+  void valueBehindAPlaceholderIsConvertedLikeAnyOther(
+      String before, String columns, String select, String read) {
+    createConflict(before);
+
+    migrate(rebuild("id INTEGER PRIMARY KEY, " + columns, "id, " + select + " FROM t"));
+
+    assertOnAll("SELECT key FROM verdigris_conflicts", "2");
+    run(a, "DELETE FROM t WHERE id = 1");
+    assertOnAll("SELECT quote(" + read + ") FROM t", "'555'");
+    assertOnAll(DISCARDS, "");
+  }
+
+  @Test
+  void valueBehindAPlaceholderSurvivesTwoRebuildsInOneTransaction() {
+    createConflict("NOT NULL UNIQUE");
+    var statements =
+        new ArrayList<>(rebuild("id INTEGER PRIMARY KEY, n REAL NOT NULL UNIQUE", "* FROM t"));
+    statements.addAll(rebuild("id INTEGER PRIMARY KEY, n TEXT", "* FROM t").subList(1, 5));
+
+    migrate(statements);
+
+    assertOnAll("SELECT CAST(n AS INT) FROM t", "555 555");
+  }
+
+  @Test
+  void valueIsRecordedIfARebuildComputesFromItsPlaceholder() {
+    createConflict("NOT NULL UNIQUE");
+
+    migrate(rebuild("id INTEGER PRIMARY KEY, n INT NOT NULL UNIQUE", "id, n + 1 FROM t"));
+
+    assertThat(text(a, DISCARDS)).isEqualTo("drop,n,555");
+  }
+
+  @Test
+  void valueIsRecordedIfACopyWithItsPlaceholderReplacesTheTable() {
+    createConflict("NOT NULL UNIQUE");
+
+    rebuild("id INTEGER PRIMARY KEY, n INT NOT NULL UNIQUE", "* FROM t").stream()
+        .skip(1)
+        .forEach(step -> run(a, step));
+
+    assertThat(text(a, DISCARDS)).isEqualTo("drop,n,555");
   }
 
   @ParameterizedTest
