@@ -422,8 +422,33 @@ public final class ClusterSchema {
 
   /// Returns whether a table that has been dropped had this name.
   public boolean wasDropped(String name) {
-    return schemaTable.elements().naming().tables().formerHolders(name).stream()
-        .anyMatch(holder -> holder.isRetired() && Name.of(name).is(holder.requestedName()));
+    return droppedUnder(name, schemaTable.elements()).findAny().isPresent();
+  }
+
+  /// Like [#wasDropped], but ignores drops by earlier releases, which include the copies of their rebuilds.
+  public boolean wasDroppedByClient(String name) {
+    if (!ClusterTable.isPresent(engine.tables())) {
+      return false;
+    }
+    ClusterElements elements = schemaTable.elements();
+    return droppedUnder(name, elements)
+        .anyMatch(identity -> schemaTable.lineage(elements).hasMarkedDrop(identity));
+  }
+
+  private static Stream<String> droppedUnder(String name, ClusterElements elements) {
+    return elements.naming().tables().formerHolders(name).stream()
+        .filter(holder -> holder.isRetired() && Name.of(name).is(holder.requestedName()))
+        .map(Namespace.Entry::identity);
+  }
+
+  /// Returns the name that a table had before its latest rename, if another table has it now.
+  public @Nullable String successorOf(String table) {
+    if (!ClusterTable.isPresent(engine.tables())) {
+      return null;
+    }
+    ClusterElements elements = schemaTable.elements();
+    String successor = schemaTable.successorOf(elements.identity(table), elements);
+    return successor == null ? null : elements.naming().tables().nameOf(successor);
   }
 
   /// Runs a client's statement on a local table that stays local.

@@ -62,6 +62,10 @@ final class TableLineage {
     return successor == null ? "dropped" : "replaced by " + successor;
   }
 
+  boolean hasMarkedDrop(String identity) {
+    return !drops.getOrDefault(identity, UNMARKED).equals(UNMARKED);
+  }
+
   boolean hasUnmarkedDrops() {
     return drops.containsValue(UNMARKED);
   }

@@ -10,6 +10,7 @@ import dev.verdigris.sqlite.Connection;
 import dev.verdigris.store.connection.ClientSqlAuthorizer;
 import java.util.List;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// Runs client DDL that SQLite cannot run by itself, such as changes to replicated tables. Each
 /// statement is atomic.
@@ -102,6 +103,16 @@ final class ClientDdl {
     @Override
     public boolean wasDropped(String name) {
       return schema(engine, authorizer).wasDropped(name);
+    }
+
+    @Override
+    public boolean wasDroppedByClient(String name) {
+      return schema(engine, authorizer).wasDroppedByClient(name);
+    }
+
+    @Override
+    public @Nullable String successorOf(String table) {
+      return schema(engine, authorizer).successorOf(table);
     }
   }
 

@@ -7,6 +7,7 @@ import dev.verdigris.schema.ClusterStatement;
 import dev.verdigris.schema.TableCopy;
 import dev.verdigris.sql.AlterTable;
 import dev.verdigris.sql.Command;
+import dev.verdigris.sql.CreateTable;
 import dev.verdigris.sql.Name;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -20,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// That step is a rename that directly follows the drop, which is undone for it. Or it is the drop,
 /// if the original was renamed before the copy was created under its name.
+///
+/// In every other way in which a table takes the place of a dropped one, the client gets a notice.
 final class TableRebuilds {
   /// Chosen so that it does not collide with the savepoint names of clients.
   private static final String BEFORE_DROP = "a drop that may be part of a rebuild";
@@ -36,6 +39,12 @@ final class TableRebuilds {
 
     /// Returns whether a dropped table has had this name.
     boolean wasDropped(String name);
+
+    /// See [ClusterSchema#wasDroppedByClient].
+    boolean wasDroppedByClient(String name);
+
+    /// See [ClusterSchema#successorOf].
+    @Nullable String successorOf(String table);
   }
 
   /// The drop of a table that has a copy. The savepoint [#BEFORE_DROP] precedes it.
@@ -46,8 +55,8 @@ final class TableRebuilds {
   /// The identities of which this node had rows or a definition before the first DDL. Null until then.
   private @Nullable Set<String> earlierTables;
 
-  /// The name that each table had before the transaction last renamed it, by ID.
-  private final Map<Integer, String> formerNames = new HashMap<>();
+  /// The names, folded, that the transaction has freed by renaming a table.
+  private final Set<String> freedNames = new HashSet<>();
 
   /// The latest copy of each table, by the table's ID.
   private final Map<Integer, TableCopy> copies = new HashMap<>();
@@ -81,20 +90,29 @@ final class TableRebuilds {
         forgetCopiesOf(table); // their columns may no longer match
         executor.execute(statement);
       }
+    } else if (table == null && statement.command() instanceof CreateTable) {
+      create(statement, executor);
     } else {
       executor.execute(statement);
+    }
+  }
+
+  private void create(ClusterStatement statement, Executor executor) {
+    executor.execute(statement);
+    String name = statement.table();
+    // A table under a freed name may yet turn out to be the copy of a rebuild.
+    if (!freedNames.contains(Name.folded(name)) && executor.wasDroppedByClient(name)) {
+      executor.warnOfReplacement(name);
     }
   }
 
   private void drop(ClusterStatement statement, ReplicatedTable table, Executor executor) {
     TableCopy copy = copies.get(table.id());
     forgetCopiesOf(table);
-    String formerName = formerNames.remove(table.id());
-    ReplicatedTable successor = formerName == null ? null : engine.tables().find(formerName);
-    if (successor != null && successor.id() != table.id() && isNew(successor)) {
-      if (copy == null
-          || copy.target() != successor.id()
-          || !tryRebuild(copy, successor.name(), executor)) {
+    String successorName = executor.successorOf(table.name());
+    ReplicatedTable successor = successorName == null ? null : engine.tables().find(successorName);
+    if (successor != null && (copy == null || copy.target() == successor.id())) {
+      if (copy == null || !tryRebuild(copy, successor.name(), executor)) {
         executor.execute(statement);
         executor.warnOfReplacement(successor.name());
       }
@@ -125,7 +143,7 @@ final class TableRebuilds {
       executor.execute(previous.statement());
     }
     executor.execute(statement);
-    formerNames.put(table.id(), table.name());
+    freedNames.add(Name.folded(table.name()));
     if (executor.wasDropped(name.text())) {
       executor.warnOfReplacement(name.text());
     }

@@ -35,29 +35,6 @@ class ReplayedMigrationTest {
       "SELECT name FROM sqlite_schema WHERE type = 'table' AND name NOT GLOB '*__vg_*'"
           + " AND name NOT GLOB 'verdigris_*' ORDER BY 1";
 
-  /// The orders in which tools send the steps of a rebuild.
-  enum Order {
-    RENAME_LAST(
-        "CREATE TABLE new_t(%s); INSERT INTO new_t SELECT * FROM t; DROP TABLE t;"
-            + " ALTER TABLE new_t RENAME TO t"),
-    RENAME_FIRST(
-        "ALTER TABLE t RENAME TO old; CREATE TABLE t(%s); INSERT INTO t SELECT * FROM old;"
-            + " DROP TABLE old"),
-    COPY_BACK(
-        "CREATE TABLE saved(%1$s); INSERT INTO saved SELECT * FROM t; DROP TABLE t;"
-            + " CREATE TABLE t(%1$s); INSERT INTO t SELECT * FROM saved; DROP TABLE saved");
-
-    private final String script;
-
-    Order(String script) {
-      this.script = script;
-    }
-
-    List<String> rebuild(String columns) {
-      return List.of(script.formatted(columns).split("; "));
-    }
-  }
-
   /// What a tool sends as one transaction.
   enum Unit {
     HISTORY,
@@ -90,7 +67,7 @@ class ReplayedMigrationTest {
     return changesets;
   }
 
-  private static List<List<String>> createAndRebuild(Order order) {
+  private static List<List<String>> createAndRebuild(RebuildOrder order) {
     return List.of(List.of(CREATE), order.rebuild(COLUMNS));
   }
 
@@ -105,7 +82,7 @@ class ReplayedMigrationTest {
   }
 
   static Stream<Arguments> ordersAndUnits() {
-    return Stream.of(Order.RENAME_LAST, Order.RENAME_FIRST)
+    return Stream.of(RebuildOrder.RENAME_LAST, RebuildOrder.RENAME_FIRST)
         .flatMap(
             order ->
                 Stream.of(
@@ -116,7 +93,7 @@ class ReplayedMigrationTest {
 
   @ParameterizedTest
   @MethodSource("ordersAndUnits")
-  void newNodeThatReplaysTheHistoryAddsItsRows(Order order, Unit first, Unit replayed) {
+  void newNodeThatReplaysTheHistoryAddsItsRows(RebuildOrder order, Unit first, Unit replayed) {
     migrate(a, first, createAndRebuild(order));
     run(a, "INSERT INTO t VALUES (1, 'a')");
     migrate(b, replayed, createAndRebuild(order));
@@ -128,7 +105,7 @@ class ReplayedMigrationTest {
 
   @ParameterizedTest
   @MethodSource("ordersAndUnits")
-  void twoNodesThatRebuildAtOnceKeepTheRowsOfBoth(Order order, Unit one, Unit other) {
+  void twoNodesThatRebuildAtOnceKeepTheRowsOfBoth(RebuildOrder order, Unit one, Unit other) {
     b.apply(run(a, CREATE, "INSERT INTO t VALUES (1, 'both')"));
     migrate(a, one, List.of(order.rebuild(COLUMNS)));
     run(a, "INSERT INTO t VALUES (2, 'a')");
@@ -140,7 +117,7 @@ class ReplayedMigrationTest {
 
   @ParameterizedTest
   @MethodSource("ordersAndUnits")
-  void tableThatWasCreatedUnderAnotherNameKeepsAllRows(Order order, Unit one, Unit other) {
+  void tableThatWasCreatedUnderAnotherNameKeepsAllRows(RebuildOrder order, Unit one, Unit other) {
     b.apply(run(a, CREATE_AND_RENAME.toArray(String[]::new)));
     migrate(a, one, List.of(order.rebuild(COLUMNS)));
     run(a, "INSERT INTO t VALUES (1, 'a')");
@@ -152,8 +129,8 @@ class ReplayedMigrationTest {
 
   /// Leaves `a` with the original, and `b` with the copy.
   private void split() {
-    migrate(a, Unit.MIGRATION, createAndRebuild(Order.RENAME_LAST));
-    migrate(b, Unit.STATEMENT, createAndRebuild(Order.RENAME_LAST));
+    migrate(a, Unit.MIGRATION, createAndRebuild(RebuildOrder.RENAME_LAST));
+    migrate(b, Unit.STATEMENT, createAndRebuild(RebuildOrder.RENAME_LAST));
   }
 
   @Test
@@ -213,10 +190,10 @@ class ReplayedMigrationTest {
   @Test
   void copySurvivesIfItArrivesBeforeTheDropOfAnOriginalWithItsName() {
     b.apply(run(a, CREATE_AND_RENAME.toArray(String[]::new)));
-    migrate(a, Unit.MIGRATION, List.of(Order.RENAME_FIRST.rebuild(COLUMNS)));
+    migrate(a, Unit.MIGRATION, List.of(RebuildOrder.RENAME_FIRST.rebuild(COLUMNS)));
     run(a, "INSERT INTO t VALUES (1, 'a')");
     List<Changeset> steps =
-        migrate(b, Unit.STATEMENT, List.of(Order.RENAME_FIRST.rebuild(COLUMNS)));
+        migrate(b, Unit.STATEMENT, List.of(RebuildOrder.RENAME_FIRST.rebuild(COLUMNS)));
 
     a.apply(steps.subList(1, 2));
 
@@ -226,9 +203,11 @@ class ReplayedMigrationTest {
   @Test
   void rebuildsOfTwoTablesWithOneNameForTheCopyStayApart() {
     b.apply(run(a, CREATE, CREATE.replace(" t(", " u(")));
-    migrate(a, Unit.MIGRATION, List.of(Order.RENAME_LAST.rebuild(COLUMNS)));
+    migrate(a, Unit.MIGRATION, List.of(RebuildOrder.RENAME_LAST.rebuild(COLUMNS)));
     List<String> ofOther =
-        Order.RENAME_LAST.rebuild(COLUMNS).stream().map(it -> it.replaceAll(" t$", " u")).toList();
+        RebuildOrder.RENAME_LAST.rebuild(COLUMNS).stream()
+            .map(it -> it.replaceAll(" t$", " u"))
+            .toList();
     migrate(b, Unit.STATEMENT, List.of(ofOther));
     run(a, "INSERT INTO t VALUES (1, 'a')");
     run(b, "DROP TABLE t");
@@ -239,16 +218,16 @@ class ReplayedMigrationTest {
 
   /// Returns the versions of a node of release 0.7.0 that has created the table, rebuilt it in place,
   /// and then run more statements. It drops the copy, and marks no drop.
-  private List<Changeset> rebuildAsEarlierRelease(Order order, String... later) {
+  private List<Changeset> rebuildAsEarlierRelease(RebuildOrder order, String... later) {
     return rebuildAsEarlierRelease(List.of(CREATE), order, later);
   }
 
   private List<Changeset> rebuildAsEarlierRelease(
-      List<String> creation, Order order, String... later) {
+      List<String> creation, RebuildOrder order, String... later) {
     Replica old = group.open();
     run(old, creation.toArray(String[]::new));
     List<String> steps =
-        order == Order.RENAME_LAST
+        order == RebuildOrder.RENAME_LAST
             ? List.of("CREATE TABLE new_t(" + COLUMNS + ")", "DROP TABLE new_t")
             : List.of(
                 "ALTER TABLE t RENAME TO old",
@@ -271,7 +250,7 @@ class ReplayedMigrationTest {
 
   @ParameterizedTest
   @EnumSource(names = {"RENAME_LAST", "RENAME_FIRST"})
-  void tableWhoseCopyAnEarlierReleaseHasDroppedSurvivesAReplacingReplay(Order order) {
+  void tableWhoseCopyAnEarlierReleaseHasDroppedSurvivesAReplacingReplay(RebuildOrder order) {
     a.apply(rebuildAsEarlierRelease(order, "ALTER TABLE t ADD n INT DEFAULT 7"));
     run(a, "INSERT INTO t VALUES (1, 'a', 1)");
 
@@ -284,7 +263,7 @@ class ReplayedMigrationTest {
 
   @ParameterizedTest
   @EnumSource(names = {"RENAME_LAST", "RENAME_FIRST"})
-  void emptyTableSurvivesAReplacingReplay(Order order) {
+  void emptyTableSurvivesAReplacingReplay(RebuildOrder order) {
     a.apply(rebuildAsEarlierRelease(order));
 
     a.apply(migrate(b, Unit.STATEMENT, createAndRebuild(order)));
@@ -294,7 +273,7 @@ class ReplayedMigrationTest {
 
   @ParameterizedTest
   @EnumSource(names = {"RENAME_LAST", "RENAME_FIRST"})
-  void replacedTableSurvivesAReplayByAnEarlierRelease(Order order) {
+  void replacedTableSurvivesAReplayByAnEarlierRelease(RebuildOrder order) {
     migrate(a, Unit.STATEMENT, createAndRebuild(order));
     run(a, "INSERT INTO t VALUES (1, 'a')");
 
@@ -306,10 +285,11 @@ class ReplayedMigrationTest {
 
   @Test
   void renamedTableWhoseCopyAnEarlierReleaseHasDroppedSurvivesAReplacingReplay() {
-    a.apply(rebuildAsEarlierRelease(CREATE_AND_RENAME, Order.RENAME_FIRST));
+    a.apply(rebuildAsEarlierRelease(CREATE_AND_RENAME, RebuildOrder.RENAME_FIRST));
     run(a, "INSERT INTO t VALUES (1, 'a')");
 
-    migrate(b, Unit.STATEMENT, List.of(CREATE_AND_RENAME, Order.RENAME_FIRST.rebuild(COLUMNS)));
+    migrate(
+        b, Unit.STATEMENT, List.of(CREATE_AND_RENAME, RebuildOrder.RENAME_FIRST.rebuild(COLUMNS)));
     run(b, "INSERT INTO t VALUES (2, 'b')");
 
     assertOnAll(ROWS, "1,a 2,b");
@@ -319,9 +299,9 @@ class ReplayedMigrationTest {
   @ValueSource(booleans = {false, true})
   void dropOfARebuiltTableWinsOverAConcurrentInsert(boolean isReplaced) {
     if (isReplaced) {
-      migrate(a, Unit.STATEMENT, createAndRebuild(Order.RENAME_LAST));
+      migrate(a, Unit.STATEMENT, createAndRebuild(RebuildOrder.RENAME_LAST));
     } else {
-      rebuildAsEarlierRelease(Order.RENAME_FIRST);
+      rebuildAsEarlierRelease(RebuildOrder.RENAME_FIRST);
     }
     group.syncAll();
 
@@ -375,7 +355,9 @@ class ReplayedMigrationTest {
         }
         case 1 -> history.add(List.of("DROP TABLE t", "CREATE TABLE t(" + columns + ")"));
         default ->
-            history.add(Order.values()[random.nextInt(Order.values().length)].rebuild(columns));
+            history.add(
+                RebuildOrder.values()[random.nextInt(RebuildOrder.values().length)].rebuild(
+                    columns));
       }
     }
     return history;

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -233,6 +234,43 @@ class TableRebuildTest {
     steps.subList(1, 4).forEach(step -> run(a, step));
 
     assertThat(migrate(steps.subList(4, 5))).singleElement().asString().contains("one transaction");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"COPY_BACK, true", "COPY_BACK, false", "RENAME_FIRST, false"})
+  void rebuildInAnotherOrderWarnsIfItReplacesTheTable(
+      RebuildOrder order, boolean isOneTransaction) {
+    List<String> steps = order.rebuild(SAME_COLUMNS);
+
+    List<String> notices =
+        isOneTransaction
+            ? migrate(steps)
+            : steps.stream().flatMap(step -> migrate(List.of(step)).stream()).toList();
+
+    assertThat(notices).singleElement().asString().startsWith("table t replaces a dropped table");
+  }
+
+  @Test
+  void copyBackThroughALocalTableWarns() {
+    List<String> notices =
+        migrate(
+            List.of(
+                "CREATE TABLE saved AS SELECT * FROM t",
+                "DROP TABLE t",
+                CREATE,
+                "INSERT INTO t SELECT * FROM saved",
+                "DROP TABLE saved"));
+
+    assertThat(notices).anyMatch(notice -> notice.startsWith("table t replaces a dropped table"));
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"RENAME_LAST", "RENAME_FIRST"})
+  void rebuildsInPlaceDoNotWarnOfAnEarlierReplacement(RebuildOrder order) {
+    run(a, "DROP TABLE t", CREATE);
+
+    assertThat(migrate(order.rebuild(SAME_COLUMNS))).isEmpty();
+    assertThat(migrate(order.rebuild(SAME_COLUMNS))).isEmpty();
   }
 
   @Test
