@@ -44,6 +44,14 @@ final class DbRecoverCommand extends CliCommand implements Callable<Integer> {
       description = "Recover only the backup's rows that match this SQL condition.")
   private @Nullable String where;
 
+  @Option(
+      names = "--dropped",
+      paramLabel = "IDENTITY",
+      description =
+          "Read the rows that remain of this dropped table, as `verdigris db schema` lists it"
+              + " under `absent`.")
+  private @Nullable String dropped;
+
   @Option(names = "--dry-run", description = "Report what would change, and change nothing.")
   private boolean isDryRun;
 
@@ -58,7 +66,7 @@ final class DbRecoverCommand extends CliCommand implements Callable<Integer> {
       DatabaseFile.requireReadableBackup(backup); // reports the cause
     }
     var request =
-        new RecoverRows(backup.toAbsolutePath().toString(), table, where, isDryRun, false);
+        new RecoverRows(backup.toAbsolutePath().toString(), table, where, isDryRun, false, dropped);
     try (var progress = new StageProgress(err());
         AdminClient admin = target().admin()) {
       request.send(admin, _ -> {}, reply -> show(reply, progress));

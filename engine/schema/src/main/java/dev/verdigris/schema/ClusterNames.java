@@ -71,7 +71,7 @@ final class ClusterNames {
     }
 
     /// Returns the identities of the columns. Of those with one name, its likely last holder is first.
-    private List<String> columnsLatestFirst() {
+    List<String> columnsLatestFirst() {
       return elements.values().stream()
           .map(Row::element)
           .filter(element -> element.kind() == Kind.COLUMN)

@@ -6,6 +6,7 @@ import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.sqlite.Statement;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -95,5 +96,18 @@ public record SchemaView(List<Table> tables, Map<String, String> failures, List<
     }
     rows.reset();
     return new SchemaView(tables, failures, overruled);
+  }
+
+  /// Returns the name that each column of a dropped table had last, by identity. Of the columns that
+  /// have had one name, its likely last holder is first.
+  public static Map<String, String> readLastColumnNames(EngineSql sql, String tableIdentity) {
+    var names = new LinkedHashMap<String, String>();
+    if (sql.hasTable(ClusterTable.NAME)) {
+      ClusterNames naming = ClusterTable.read(sql);
+      for (String column : naming.rows(tableIdentity).columnsLatestFirst()) {
+        names.put(column, naming.columns(tableIdentity).requestedName(column));
+      }
+    }
+    return names;
   }
 }

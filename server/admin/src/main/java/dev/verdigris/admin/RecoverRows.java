@@ -10,10 +10,21 @@ import org.jspecify.annotations.Nullable;
 /// @param from the absolute path of the backup, which the node reads
 /// @param where an SQL condition on the backup's rows, or null for all
 /// @param onlyMissing whether the rows that exist keep their values
+/// @param dropped the identity of a dropped table whose remaining rows to read, or null to read the same table
 public record RecoverRows(
-    String from, String table, @Nullable String where, boolean isDryRun, boolean onlyMissing)
+    String from,
+    String table,
+    @Nullable String where,
+    boolean isDryRun,
+    boolean onlyMissing,
+    @Nullable String dropped)
     implements AdminCommand {
   private static final String NAME = "Recover";
+
+  public RecoverRows(
+      String from, String table, @Nullable String where, boolean isDryRun, boolean onlyMissing) {
+    this(from, table, where, isDryRun, onlyMissing, null);
+  }
 
   @Override
   public Object toJson() {
@@ -28,6 +39,7 @@ public record RecoverRows(
     if (onlyMissing) { // 0.6.0 rejects the field
       json.put("only_missing", true);
     }
+    json.putIfPresent("dropped", dropped);
   }
 
   /// An unknown or mistyped argument is rejected, since ignoring it would write more than intended.
@@ -36,18 +48,21 @@ public record RecoverRows(
     Object where = arguments.remove("where");
     Object dryRun = arguments.remove("dry_run");
     Object onlyMissing = arguments.remove("only_missing");
+    Object dropped = arguments.remove("dropped");
     return arguments.remove("from") instanceof String from
             && arguments.remove("table") instanceof String table
             && arguments.isEmpty()
             && (where == null || where instanceof String)
             && (dryRun == null || dryRun instanceof Boolean)
             && (onlyMissing == null || onlyMissing instanceof Boolean)
+            && (dropped == null || dropped instanceof String)
         ? new RecoverRows(
             from,
             table,
             (String) where,
             dryRun instanceof Boolean isDryRun && isDryRun,
-            onlyMissing instanceof Boolean isSet && isSet)
+            onlyMissing instanceof Boolean isSet && isSet,
+            (String) dropped)
         : null;
   }
 

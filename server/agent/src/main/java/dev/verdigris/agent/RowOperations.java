@@ -106,7 +106,11 @@ final class RowOperations {
         new TableRecovery(
             store,
             new TableRecovery.Request(
-                request.table(), request.where(), request.isDryRun(), request.onlyMissing()));
+                request.table(),
+                request.where(),
+                request.isDryRun(),
+                request.onlyMissing(),
+                request.dropped()));
     var stage = new AtomicReference<>("inspecting the backup");
     BackupProgress progress =
         (current, _) -> {

@@ -13,6 +13,7 @@ import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.crr.types.SqlValues;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.SqlValue;
+import dev.verdigris.schema.SchemaView;
 import dev.verdigris.sql.Expression;
 import dev.verdigris.sql.MalformedSqlException;
 import dev.verdigris.sql.parser.Sql;
@@ -23,10 +24,12 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -38,10 +41,12 @@ final class RecoveredTable {
   private final Tables currentTables;
   private final ReplicatedTable backup;
   private final ReplicatedTable current;
+  private final boolean isDropped;
   private final String selectBackupRow;
   private final String selectCurrentRow;
 
   /// The IDs of the backup's columns, including those in shadow storage that no DDL has dropped.
+  /// The drop of a table drops all its columns, so it has them all.
   private final List<Integer> backupColumns;
 
   /// The backup's column ID for each current column ID that has one.
@@ -57,9 +62,10 @@ final class RecoveredTable {
     this.backupSql = backupSql;
     this.backup = backup;
     var drops = new DropMarks(backupSql, backupTables);
+    this.isDropped = !backup.isPresent() && drops.tables().contains(backup.identity());
     this.backupColumns =
         IntStream.range(0, backup.columns().size())
-            .filter(column -> drops.of(backup, column) == null)
+            .filter(column -> isDropped || drops.of(backup, column) == null)
             .filter(column -> !backup.columns().get(column).equals(ReplicationObjects.FREE_COLUMN))
             .boxed()
             .toList();
@@ -68,7 +74,15 @@ final class RecoveredTable {
     this.current = current;
     this.selectBackupRow = new TableSql(backup).selectRowAndClock();
     this.selectCurrentRow = new TableSql(current).selectRowAndClock();
-    if (backup.identity().equals(current.identity())) {
+    if (isDropped) {
+      SchemaView.readLastColumnNames(backupSql, backup.identity())
+          .forEach(
+              (identity, name) ->
+                  matchColumns(
+                      (from, to) ->
+                          backup.columnIdentity(from).equals(identity)
+                              && name.equalsIgnoreCase(current.columns().get(to))));
+    } else if (backup.identity().equals(current.identity())) {
       matchColumns((from, to) -> backup.columnIdentity(from).equals(current.columnIdentity(to)));
     }
     matchColumns(
@@ -76,14 +90,19 @@ final class RecoveredTable {
   }
 
   /// @param name the table's current name
+  /// @param dropped see [TableRecovery.Request]
   /// @throws IllegalArgumentException if either database lacks the table, or the keys differ
-  static RecoveredTable match(EngineSql backupSql, EngineSql currentSql, String name) {
+  static RecoveredTable match(
+      EngineSql backupSql, EngineSql currentSql, String name, @Nullable String dropped) {
     var currentTables = new Tables(currentSql);
     currentTables.refresh();
     var backupTables = new Tables(backupSql);
     backupTables.refresh();
     ReplicatedTable current = BlameReader.requireTable(currentTables, name);
-    ReplicatedTable backup = findInBackup(backupSql, backupTables, current);
+    ReplicatedTable backup =
+        dropped == null
+            ? findInBackup(backupSql, backupTables, current)
+            : requireDropped(backupSql, backupTables, dropped, current);
     if (backup == null) {
       throw new IllegalArgumentException(
           "the backup has no table '" + name + "'; use a backup that contains it");
@@ -113,6 +132,34 @@ final class RecoveredTable {
     return new DropMarks(sql, tables).tables().contains(same.identity()) ? null : same;
   }
 
+  private static ReplicatedTable requireDropped(
+      EngineSql sql, Tables tables, String identity, ReplicatedTable current) {
+    var drops = new DropMarks(sql, tables);
+    Set<String> dropped = drops.tables();
+    List<ReplicatedTable> candidates =
+        tables.all().stream()
+            .filter(table -> !table.isPresent() && dropped.contains(table.identity()))
+            .filter(
+                table -> table.keys().size() == current.keys().size() && drops.hasLiveRows(table))
+            .toList();
+    return candidates.stream()
+        .filter(table -> table.identity().equals(identity))
+        .findAny()
+        .orElseThrow(
+            () ->
+                new IllegalArgumentException(
+                    "the backup has no rows of a dropped table '%s' with as many key columns as table '%s'; it has such rows of: %s"
+                        .formatted(
+                            identity,
+                            current.name(),
+                            candidates.isEmpty()
+                                ? "no table"
+                                : candidates.stream()
+                                    .map(ReplicatedTable::identity)
+                                    .sorted()
+                                    .collect(Collectors.joining(", ")))));
+  }
+
   private void matchColumns(BiPredicate<Integer, Integer> isSame) {
     for (int to : presentColumns(current)) {
       for (int from : backupColumns) {
@@ -136,10 +183,11 @@ final class RecoveredTable {
   }
 
   List<String> ignoredColumns() {
-    return presentColumns(backup).stream()
-        .filter(column -> !sourceColumns.containsValue(column))
-        .map(backup.columns()::get)
-        .toList();
+    return (isDropped ? backupColumns : presentColumns(backup))
+        .stream()
+            .filter(column -> !sourceColumns.containsValue(column))
+            .map(backup.columns()::get)
+            .toList();
   }
 
   List<String> newColumns() {

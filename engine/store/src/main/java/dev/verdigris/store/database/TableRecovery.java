@@ -30,8 +30,17 @@ public final class TableRecovery {
   /// @param where an SQL condition on the backup's rows, or null for all rows
   /// @param isDryRun whether to roll the transaction back
   /// @param onlyMissing whether the rows that exist keep their values
+  /// @param dropped the identity of a dropped table whose remaining rows to read, or null to read the same table
   public record Request(
-      String table, @Nullable String where, boolean isDryRun, boolean onlyMissing) {
+      String table,
+      @Nullable String where,
+      boolean isDryRun,
+      boolean onlyMissing,
+      @Nullable String dropped) {
+    public Request(String table, @Nullable String where, boolean isDryRun, boolean onlyMissing) {
+      this(table, where, isDryRun, onlyMissing, null);
+    }
+
     public Request(String table, @Nullable String where, boolean isDryRun) {
       this(table, where, isDryRun, false);
     }
@@ -91,7 +100,9 @@ public final class TableRecovery {
               var differences = new RecoveryDifferences(pending)) {
             source.stopWhen(this::isStopped);
             source.exec("BEGIN");
-            return run(RecoveredTable.match(sourceSql, liveSql, request.table()), differences);
+            return run(
+                RecoveredTable.match(sourceSql, liveSql, request.table(), request.dropped()),
+                differences);
           }
         });
   }
