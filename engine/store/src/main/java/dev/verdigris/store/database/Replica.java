@@ -123,6 +123,11 @@ public final class Replica implements AutoCloseable {
     return core.transactions().versionVector().snapshot();
   }
 
+  /// See [dev.verdigris.store.Replication#actorsWithChanges].
+  public List<ActorId> actorsWithChanges() {
+    return core.engine().actorsWithChanges();
+  }
+
   /// Runs and commits a client transaction. An exception from `work` rolls it back.
   public <T extends @Nullable Object, X extends Exception> LocalResult<T> transact(
       LocalWork<T, X> work) throws X {

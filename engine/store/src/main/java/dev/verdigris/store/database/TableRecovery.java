@@ -4,6 +4,7 @@ import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.OpenMode;
 import dev.verdigris.store.Deadline;
+import dev.verdigris.store.LocalWork;
 import dev.verdigris.store.connection.DatabaseFiles;
 import java.nio.file.Path;
 import java.util.BitSet;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// An instance runs once, on a platform thread. [#rowsCompared] and [#stop] are thread-safe.
 public final class TableRecovery {
-  private final Store store;
+  private final Target target;
   private final Request request;
   private final AtomicLong rowsCompared = new AtomicLong();
   private volatile boolean stopped;
@@ -66,8 +67,32 @@ public final class TableRecovery {
     }
   }
 
+  /// The database that gets the rows. The simulator has one without a [Store].
+  public interface Target {
+    /// Opens a connection for reading, which the caller closes.
+    Connection openReader();
+
+    <X extends Exception> void transact(LocalWork<Boolean, X> work) throws X;
+  }
+
+  private record StoreTarget(Store store) implements Target {
+    @Override
+    public Connection openReader() {
+      return store.openReader();
+    }
+
+    @Override
+    public <X extends Exception> void transact(LocalWork<Boolean, X> work) throws X {
+      store.transactUngrouped(Deadline.NONE, work);
+    }
+  }
+
   public TableRecovery(Store store, Request request) {
-    this.store = store;
+    this(new StoreTarget(store), request);
+  }
+
+  public TableRecovery(Target target, Request request) {
+    this.target = target;
     this.request = request;
   }
 
@@ -93,7 +118,7 @@ public final class TableRecovery {
     return DatabaseFiles.peek(
         backup,
         source -> {
-          try (Connection live = store.openReader();
+          try (Connection live = target.openReader();
               Connection pending = Connection.open(scratch, OpenMode.READ_WRITE_CREATE);
               var sourceSql = new EngineSql(source);
               var liveSql = new EngineSql(live);
@@ -120,8 +145,7 @@ public final class TableRecovery {
         });
     var writer = new RecoveryWriter(table, differences, this::requireRunning);
     try {
-      store.transactUngrouped(
-          Deadline.NONE,
+      target.transact(
           session -> {
             writer.write(session);
             if (request.isDryRun()) {
