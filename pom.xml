@@ -717,7 +717,6 @@
                   <verdigris.core.model-steps>4</verdigris.core.model-steps>
                   <verdigris.live.seeds>6</verdigris.live.seeds>
                   <verdigris.sim.concurrent-seeds>10</verdigris.sim.concurrent-seeds>
-                  <verdigris.sim.sequential-seeds>12</verdigris.sim.sequential-seeds>
                   <verdigris.sim.table-seeds>20</verdigris.sim.table-seeds>
                   <verdigris.store.seeds>5</verdigris.store.seeds>
                 </systemPropertyVariables>
@@ -808,7 +807,6 @@
                   <verdigris.live.seeds>1000</verdigris.live.seeds>
                   <verdigris.plan.seeds>10000</verdigris.plan.seeds>
                   <verdigris.postgres.streams>1000000</verdigris.postgres.streams>
-                  <verdigris.sim.reaper-seeds>80</verdigris.sim.reaper-seeds>
                   <verdigris.sim.seeds>2000</verdigris.sim.seeds>
                   <verdigris.sim.table-seeds>100000</verdigris.sim.table-seeds>
                   <verdigris.store.seeds>1000</verdigris.store.seeds>

@@ -31,6 +31,12 @@ final class SimHost {
   /// when later ones may have overwritten it.
   @Nullable Duration readBackDelay;
 
+  /// The time between the broadcasts of two chunks of a transaction, during which the host can fail.
+  Duration chunkInterval = Duration.ZERO;
+
+  /// Whether the host is gone for good.
+  boolean isDestroyed;
+
   /// Whether the host's processes get CPU time only intermittently.
   boolean isStarved;
 

@@ -18,6 +18,9 @@ interface SimObserver {
   /// Called when a process has handled its start.
   default void started(SimProcess process, HybridClock clock) {}
 
+  /// Called before the process of a host ends.
+  default void ending(SimHost host) {}
+
   /// Called before a process handles an input.
   default void onInput(SimHost host, Input input) {}
 

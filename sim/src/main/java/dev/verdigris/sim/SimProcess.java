@@ -34,10 +34,12 @@ import dev.verdigris.verify.VerifyResponse;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -73,6 +75,7 @@ final class SimProcess {
   private final LinkedHashMap<TimerKey, Schedule.Entry> timers = new LinkedHashMap<>();
   private final LinkedHashMap<SyncId, Session> sessions = new LinkedHashMap<>();
   private final LinkedHashMap<Long, Consumer<Effect.WaitEnded>> waits = new LinkedHashMap<>();
+  private final Set<SyncId> failingConnections = new HashSet<>();
   private long waitCount;
   private long steps;
   private long acceptedCount;
@@ -202,9 +205,9 @@ final class SimProcess {
     return timers.size();
   }
 
-  /// Returns the number of open sync streams.
+  /// Returns the number of sync streams that are open or are being opened.
   int sessionCount() {
-    return sessions.size();
+    return sessions.size() + failingConnections.size();
   }
 
   /// Returns the age of the oldest open sync session.
@@ -313,8 +316,10 @@ final class SimProcess {
       case Effect.OpenSync(var session, var to, var first) -> openSync(session, to, first);
       case Effect.SendSync(var session, var message) -> sendSync(session, message);
       case Effect.ServeChanges request -> serve(request);
-      case Effect.SendSnapshot _, Effect.ReceiveSnapshot _ ->
-          throw new IllegalStateException("the simulator does not support snapshots");
+      case Effect.SendSnapshot(var id) ->
+          withStream(id, end -> world.snapshots.send(this, id, end));
+      case Effect.ReceiveSnapshot(var id, var bytes) ->
+          withStream(id, end -> world.snapshots.receive(this, end, receiver(id), bytes));
       case Effect.GrantSyncCredit(var session, var bytes) -> grant(session, bytes);
       case Effect.CloseSync(var session, var end) -> closeSync(session, end);
       case Effect.Rebroadcast(var own) ->
@@ -485,7 +490,8 @@ final class SimProcess {
     write(rows, () -> Optional.ofNullable(work.get()).ifPresent(this::committed));
   }
 
-  private void committed(Commit commit) {
+  /// Publishes a local transaction that has just committed.
+  void committed(Commit commit) {
     host.checker.committed(commit.timestamp());
     host.checker.updated(host.actor, commit.actorVersions());
     List<Changeset.Full> chunks = host.store.read(commit.version());
@@ -505,17 +511,26 @@ final class SimProcess {
   }
 
   private void readBack(BroadcastRead read) {
+    var chunks = new ArrayList<Changeset.Full>();
     host.store.readForBroadcast(
         read,
         changeset -> {
           if (changeset instanceof Changeset.Full chunk && read.includes(chunk)) {
-            handle(new Input.LocalChunkRead(chunk));
+            chunks.add(chunk);
           }
         });
+    broadcast(chunks);
   }
 
   private void broadcast(List<Changeset.Full> chunks) {
-    chunks.forEach(chunk -> handle(new Input.LocalChunkRead(chunk)));
+    for (int i = 0; i < chunks.size(); i++) {
+      var input = new Input.LocalChunkRead(chunks.get(i));
+      if (i == 0 || host.chunkInterval.isZero()) {
+        handle(input);
+      } else {
+        later(host.chunkInterval.multipliedBy(i), () -> handle(input));
+      }
+    }
   }
 
   // Sync streams.
@@ -523,7 +538,13 @@ final class SimProcess {
   private void openSync(SyncId id, NodeAddress to, SyncMessage.Start first) {
     SimProcess acceptor = world.processAt(to);
     if (acceptor == null || world.network.isCutEitherWay(host.index, acceptor.host.index)) {
-      later(CONNECT_TIMEOUT, () -> handle(new Input.SyncClosed(id, SyncEnd.BROKEN)));
+      failingConnections.add(id);
+      later(
+          CONNECT_TIMEOUT,
+          () -> {
+            failingConnections.remove(id);
+            handle(new Input.SyncClosed(id, SyncEnd.BROKEN));
+          });
       return;
     }
     SimStream.End end = world.network.open(host.index, acceptor.host.index, receiver(id));
@@ -542,7 +563,7 @@ final class SimProcess {
           var id = new SyncId(SyncId.Role.SERVER, acceptedCount++);
           sessions.put(id, new Session(end, schedule.elapsedNanos()));
           end.receiver(receiver(id));
-          handle(new Input.SyncAccepted(id, start));
+          handle(new Input.SyncAccepted(id, start, world.snapshots.offer(SimProcess.this)));
         }
       }
 
@@ -572,20 +593,22 @@ final class SimProcess {
   }
 
   private void sendSync(SyncId id, SyncMessage message) {
-    Session session = sessions.get(id);
-    if (session != null) {
-      send(session.end, message);
-    }
+    withStream(id, end -> send(end, message));
   }
 
   private void grant(SyncId id, int bytes) {
+    withStream(id, end -> end.grant(bytes));
+  }
+
+  private void withStream(SyncId id, Consumer<SimStream.End> action) {
     Session session = sessions.get(id);
     if (session != null) {
-      session.end.grant(bytes);
+      action.accept(session.end);
     }
   }
 
   private void closeSync(SyncId id, SyncEnd end) {
+    failingConnections.remove(id);
     Session session = sessions.remove(id);
     if (session != null) {
       session.end.close(end);

@@ -29,7 +29,7 @@ final class World {
 
   private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
-  /// Every node uses this many of the first hosts as bootstrap peers.
+  /// Every node uses this many of the oldest hosts as bootstrap peers, as if they shared a DNS name.
   private static final int BOOTSTRAP_HOSTS = 3;
 
   private static final Duration RESTART_TIME = Duration.ofSeconds(2);
@@ -40,6 +40,8 @@ final class World {
   final SimNetwork network;
   final EventCounters counters = new EventCounters();
   final List<SimHost> hosts = new ArrayList<>();
+
+  SnapshotTransport snapshots = SnapshotTransport.NONE;
 
   /// The number of inputs, starts and crashes so far.
   long events;
@@ -119,7 +121,9 @@ final class World {
   }
 
   List<NodeAddress> bootstrapOf(SimHost host) {
+    boolean isLast = hosts.stream().allMatch(other -> other == host || other.isDestroyed);
     return hosts.stream()
+        .filter(other -> isLast || !other.isDestroyed)
         .limit(BOOTSTRAP_HOSTS)
         .filter(other -> other != host)
         .map(other -> other.address)
@@ -138,7 +142,7 @@ final class World {
   void start(SimHost host) {
     events++;
     var clock = new HybridClock(host::unixNanos);
-    host.renewActorIfEnded(() -> new ActorId(newActorIds.nextLong(), newActorIds.nextLong()));
+    host.renewActorIfEnded(this::newActor);
     host.open(clock);
     host.initialHead =
         host.versionVector().getOrDefault(host.actor, ActorVersions.EMPTY).head().value();
@@ -164,9 +168,13 @@ final class World {
     worldConfig.observer().started(process, clock);
   }
 
-  void crash(SimHost host) {
+  ActorId newActor() {
+    return new ActorId(newActorIds.nextLong(), newActorIds.nextLong());
+  }
 
+  void crash(SimHost host) {
     if (host.isUp()) {
+      worldConfig.observer().ending(host);
       events++;
       counters.crashes++;
       host.crash();

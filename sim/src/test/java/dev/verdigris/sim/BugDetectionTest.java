@@ -1,167 +1,79 @@
 package dev.verdigris.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Named.named;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
 
-import dev.verdigris.sim.fault.Fault;
-import java.time.Duration;
-import java.util.List;
-import java.util.Set;
-import java.util.stream.IntStream;
+import dev.verdigris.sim.system.WholeSystem;
+import java.util.Optional;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/// Verifies that the simulator's checks detect injected bugs.
+/// Verifies that the whole-system simulation detects injected bugs, with seeds that pass without them.
 @Tag("long")
 class BugDetectionTest {
-  private static final int NODES = 12;
+  /// `SystemSimulationTest` runs the same seeds without a bug.
+  private static final int SEEDS = 40;
 
-  @Test
-  void droppedRelayLeavesSomeNodesWithoutTheChange() {
-    try (var cluster = new SimCluster(SimConfig.withoutFaults(20), 1, Bugs.DROPPED_RELAY)) {
-      cluster.run(Duration.ofSeconds(15));
-      cluster.write(0, "INSERT INTO service (id, name) VALUES (1, 'told to few')");
-      cluster.run(Duration.ofSeconds(15));
-      List<Integer> reached =
-          IntStream.range(0, 20)
-              .boxed()
-              .filter(node -> !cluster.query(node, "SELECT id FROM service").isEmpty())
-              .toList();
-      assertThat(reached).hasSizeBetween(2, 19);
-    }
+  private static final String WRONG_ROWS = "WRITES_SURVIVE|TABLES_SURVIVE|EQUALS_SQLITE";
+
+  static Stream<Arguments> bugs() {
+    return Stream.of(
+        bug("relays and syncs are dropped", Bugs.DROPPED_RELAY, "SETTLES"),
+        bug("relays are repeated", Bugs.REPEATED_RELAY, "sent the same chunk"),
+        bug("pings are not answered", Bugs.NO_ACK, "SETTLES"),
+        bug("suspicions never end", Bugs.ENDLESS_SUSPICION, "SUSPECT"),
+        bug("an incarnation is forgotten", Bugs.INCARNATION_REVERTED, "its incarnation fell"),
+        bug("two batches run at once", Bugs.TWO_BATCHES, "a second batch"),
+        bug("a gap is forgotten", Bugs.LOST_GAP, "advertises .* but has"),
+        bug("a head is too high", Bugs.HEAD_ONE_TOO_HIGH, "advertises .* but has"),
+        bug("a version is recorded without its rows", Bugs.RECORDED_BUT_NOT_STORED, WRONG_ROWS),
+        bug("a chunk counts as a whole version", Bugs.CHUNK_TREATED_AS_COMPLETE, WRONG_ROWS),
+        bug("the lower column version wins", Bugs.BROKEN_MERGE_RULE, WRONG_ROWS),
+        bug("deletions are ignored", Bugs.DELETIONS_IGNORED, WRONG_ROWS),
+        bug("write times are forgotten", Bugs.TIMESTAMPS_DISCARDED, "SETTLES|fails its check"),
+        bug("sync omits the last version", Bugs.LAST_VERSION_NOT_SERVED, "SETTLES"),
+        bug("sync omits partial versions", Bugs.PARTS_NOT_SERVED, "SETTLES"),
+        bug("sessions are never closed", Bugs.SESSION_NOT_CLOSED, "keeps \\d+ streams|SETTLES"),
+        bug("contested versions are not reissued", Bugs.VERSIONS_NOT_REISSUED, WRONG_ROWS),
+        bug("stale nodes do not compare keys", Bugs.KEYS_NOT_COMPARED, WRONG_ROWS + "|SETTLES"),
+        bug("repairs are dropped", Bugs.REPAIRS_DROPPED, WRONG_ROWS + "|SETTLES"));
+  }
+
+  private static Arguments bug(String name, BugInjection bug, String symptom) {
+    return arguments(named(name, bug), symptom);
+  }
+
+  @ParameterizedTest
+  @MethodSource("bugs")
+  void someSeedFailsWithTheSymptom(BugInjection bug, String symptom) {
+    Optional<Throwable> failure =
+        LongStream.rangeClosed(1, SEEDS)
+            .mapToObj(seed -> WholeSystem.findFailure(seed, with(bug)))
+            .flatMap(Optional::stream)
+            .findFirst();
+
+    assertThat(failure)
+        .hasValueSatisfying(each -> assertThat(each).message().containsPattern(symptom));
   }
 
   @Test
-  void detectsLostGap() {
-    assertDetected(Bugs.LOST_GAP, Set.of(Fault.LOSS, Fault.PARTITION), "advertises .* but has");
-  }
+  void reportHasAShortHistoryAndTheCommandThatReplaysIt() {
+    WholeSystem.ClusterFactory clusters = with(Bugs.RECORDED_BUT_NOT_STORED);
+    Throwable failure = WholeSystem.findFailure(1, clusters).orElseThrow();
 
-  @Test
-  void detectsVersionRecordedWithoutRows() {
-    assertDetected(Bugs.RECORDED_BUT_NOT_STORED, Set.of(), "node 1 has applied .* but shows");
-  }
-
-  @Test
-  void detectsBrokenMergeRule() {
-    assertDetected(Bugs.BROKEN_MERGE_RULE, Set.of(Fault.DELAY), "has applied .* but shows");
-  }
-
-  @Test
-  void detectsChunkTreatedAsCompleteTransaction() {
-    assertDetected(Bugs.CHUNK_TREATED_AS_COMPLETE, Set.of(), "has applied .* but shows|is missing");
-  }
-
-  @Test
-  void nodeWithoutAcksIsSuspectedOnHealthyNetwork() {
-    assertThat(suspicionsWithoutFaults(Bugs.NO_ACK)).isPositive();
-    assertThat(suspicionsWithoutFaults(BugInjection.NONE)).isZero();
-  }
-
-  private static long suspicionsWithoutFaults(BugInjection bug) {
-    try (var cluster = new SimCluster(SimConfig.withoutFaults(6), 1, bug)) {
-      cluster.run(Duration.ofSeconds(30));
-      return cluster.stats().suspicions();
-    }
-  }
-
-  @Test
-  void detectsSuspicionThatNeverExpires() {
-    assertThatThrownBy(
-            () -> {
-              try (var cluster =
-                  new SimCluster(SimConfig.withoutFaults(6), 1, Bugs.ENDLESS_SUSPICION)) {
-                cluster.run(Duration.ofSeconds(15));
-                cluster.crash(3);
-                cluster.awaitConvergence();
-              }
-            })
-        .isInstanceOf(SimulationFailure.class)
+    assertThat(WholeSystem.report(1, failure, clusters))
         .message()
-        .contains("sees node 3 as SUSPECT");
+        .containsPattern("shrunk from \\d\\d+ steps to \\d,")
+        .contains("host 1 starts", "replay: build/simulate --seed 1 SystemSimulationTest");
   }
 
-  @Test
-  void detectsDecreasingIncarnation() {
-    assertDetected(
-        Bugs.INCARNATION_REVERTED,
-        Set.of(Fault.ONE_WAY_CUT, Fault.DELAY, Fault.LOSS),
-        "its incarnation fell");
-  }
-
-  @Test
-  void detectsChunkSentMoreThanThreeTimes() {
-    assertDetected(Bugs.REPEATED_RELAY, Set.of(Fault.LOSS), "sent the same chunk 4 times");
-  }
-
-  @Test
-  void detectsConcurrentBatches() {
-    assertDetected(Bugs.TWO_BATCHES, Set.of(), "a second batch");
-  }
-
-  @Test
-  void detectsVersionOmittedFromSync() {
-    assertDetected(
-        Bugs.LAST_VERSION_NOT_SERVED, Set.of(Fault.ABSENCE, Fault.LOSS), "is missing changes of");
-  }
-
-  @Test
-  void detectsPartialVersionsOmittedFromSync() {
-    assertDetected(Bugs.PARTS_NOT_SERVED, Set.of(), "is missing changes of");
-  }
-
-  @Test
-  void detectsLeakedSyncSession() {
-    assertDetected(
-        Bugs.SESSION_NOT_CLOSED, Set.of(Fault.LOSS), "keeps \\d+ streams|no convergence");
-  }
-
-  @Test
-  void detectsOverstatedHeadVersion() {
-    assertDetected(
-        Bugs.HEAD_ONE_TOO_HIGH,
-        Set.of(Fault.PARTITION),
-        "advertises .* but has|claims to have caught up");
-  }
-
-  @Test
-  void detectsIgnoredDeletions() {
-    assertDetected(Bugs.DELETIONS_IGNORED, Set.of(), "still shows|but shows");
-  }
-
-  /// Asserts that at least one of five short runs fails with the symptom.
-  private static void assertDetected(BugInjection bug, Set<Fault> faults, String symptom) {
-    Duration convergenceTimeout = faults.isEmpty() ? Duration.ofSeconds(30) : Duration.ofMinutes(3);
-    var config =
-        new SimConfig(NODES, faults, Duration.ofSeconds(15), 60, 600, false, convergenceTimeout);
-    assertThatThrownBy(
-            () -> {
-              for (long seed = 1; seed <= 5; seed++) {
-                try (var cluster = new SimCluster(config, seed, bug)) {
-                  cluster.runWorkload();
-                }
-              }
-            })
-        .isInstanceOf(SimulationFailure.class)
-        .message()
-        .containsPattern(symptom)
-        .contains("seed ", "replay: ");
-  }
-
-  @Test
-  void sameRunsConvergeWithoutInjectedBug() {
-    var config =
-        new SimConfig(
-            NODES,
-            Set.of(Fault.LOSS, Fault.PARTITION, Fault.DELAY),
-            Duration.ofSeconds(15),
-            60,
-            600,
-            false,
-            Duration.ofMinutes(3));
-    for (long seed = 1; seed <= 5; seed++) {
-      try (var cluster = new SimCluster(config, seed)) {
-        assertThat(cluster.runWorkload().commits()).isGreaterThan(40);
-      }
-    }
+  private static WholeSystem.ClusterFactory with(BugInjection bug) {
+    return (settings, listener) -> new SystemCluster(settings, listener, bug);
   }
 }

@@ -224,6 +224,36 @@ final class Bugs {
         }
       };
 
+  /// The contested versions of a forked actor are not written again.
+  static final BugInjection VERSIONS_NOT_REISSUED =
+      new BugInjection() {
+        @Override
+        public List<Effect> filterEffect(int host, Effect effect) {
+          return List.of(
+              effect instanceof Effect.Reissue(_, var actor)
+                  ? new Effect.Reissue(List.of(), actor)
+                  : effect);
+        }
+      };
+
+  /// Stale nodes sync without comparing their keys.
+  static final BugInjection KEYS_NOT_COMPARED =
+      new BugInjection() {
+        @Override
+        public boolean skipsKeyComparison() {
+          return true;
+        }
+      };
+
+  /// The repairs that verification decides on are discarded.
+  static final BugInjection REPAIRS_DROPPED =
+      new BugInjection() {
+        @Override
+        public boolean dropsRepairs() {
+          return true;
+        }
+      };
+
   private Bugs() {}
 
   static boolean isPush(Effect effect) {

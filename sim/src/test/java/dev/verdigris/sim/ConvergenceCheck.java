@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
@@ -190,7 +191,11 @@ final class ConvergenceCheck {
                   + digest
                   + " differs from "
                   + first);
-      checkNothingLeaks(host);
+      checkNothingLeaks(host, world);
+      Duration sessionAge = Objects.requireNonNull(host.process()).oldestSession();
+      LazyAssert.check(
+          sessionAge.compareTo(SESSION_AGE_MAX) < 0,
+          () -> host + " has had a session open for " + sessionAge.toSeconds() + " s");
     }
   }
 
@@ -202,10 +207,10 @@ final class ConvergenceCheck {
     return sample;
   }
 
-  private void checkNothingLeaks(SimHost host) {
+  static void checkNothingLeaks(SimHost host, World world) {
     SimProcess process = host.process();
     if (process != null) {
-      int timersMax = TIMERS_OF_NODE_MAX + world.hosts.size();
+      int timersMax = TIMERS_OF_NODE_MAX + Math.max(world.hosts.size(), process.members().size());
       LazyAssert.check(
           process.timerCount() <= timersMax,
           () -> host + " runs " + process.timerCount() + " timers");
@@ -220,9 +225,6 @@ final class ConvergenceCheck {
                   + " syncs");
       QueueLengths queues = process.queues();
       LazyAssert.check(queues.equals(QueueLengths.EMPTY), () -> host + " still queues " + queues);
-      LazyAssert.check(
-          process.oldestSession().compareTo(SESSION_AGE_MAX) < 0,
-          () -> host + " has had a session open for " + process.oldestSession().toSeconds() + " s");
     }
   }
 

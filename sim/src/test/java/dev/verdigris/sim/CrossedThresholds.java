@@ -9,10 +9,13 @@ import dev.verdigris.protocol.SyncId;
 import dev.verdigris.protocol.SyncMessage;
 import dev.verdigris.protocol.TimerKey;
 import dev.verdigris.sync.SyncConfig;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.random.RandomGenerator;
 
 /// Finds the [Threshold]s of broadcast and sync that a run crosses, from what its nodes do.
 final class CrossedThresholds {
@@ -23,9 +26,16 @@ final class CrossedThresholds {
   private final SyncConfig sync;
   private final Set<Threshold> crossed = EnumSet.noneOf(Threshold.class);
   private final Map<Session, Requested> sessions = new HashMap<>();
+  private final List<SteppedCollection> collections = new ArrayList<>();
 
   CrossedThresholds(SyncConfig sync) {
     this.sync = sync;
+  }
+
+  /// Returns a collection for one host, which can cross [Threshold#SUSPENDED_COLLECTION].
+  SteppedCollection newCollection(RandomGenerator random) {
+    collections.add(new SteppedCollection(random));
+    return collections.getLast();
   }
 
   void onEffect(SimHost host, Effect effect) {
@@ -83,6 +93,11 @@ final class CrossedThresholds {
         addIf(stats.missingRejected() > 0, Threshold.TOO_MANY_MISSING);
       }
     }
+    addIf(world.counters.furtherKeyPages > 0, Threshold.KEY_PAGES);
+    addIf(world.counters.requestsAfterRemoval > 0, Threshold.EARLY_REMOVAL);
+    addIf(
+        collections.stream().anyMatch(SteppedCollection::hasRemovedAfterSuspension),
+        Threshold.SUSPENDED_COLLECTION);
     return EnumSet.copyOf(crossed);
   }
 

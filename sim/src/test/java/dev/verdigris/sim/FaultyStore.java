@@ -52,11 +52,16 @@ final class FaultyStore extends SqliteStore {
   /// The seed for the next start only, if that resumes a copy of a process.
   private @Nullable ActorId resumedSeed;
 
+  /// The definitions that the schema files have besides those of the workload.
+  private List<String> otherTables = List.of();
+
   private @Nullable SteppedCollection collection;
   private boolean isOpen;
   private boolean rejects;
   private boolean hasRejected;
   private boolean schemaChanged;
+  private boolean hasWrittenAfterMerge;
+  private boolean mayMoveRows;
 
   FaultyStore(ActorId actor, ClientDdl clientDdl) {
     super(
@@ -72,6 +77,22 @@ final class FaultyStore extends SqliteStore {
   @Override
   public GcHorizon collectTombstones(long before) {
     return TombstoneCheck.around(replica().connection(), () -> super.collectTombstones(before));
+  }
+
+  /// Adds tables to the schema files, from the next start on.
+  void defineTables(List<String> definitions) {
+    otherTables = definitions;
+  }
+
+  /// Returns what the schema files define now.
+  List<String> schemaFiles() {
+    List<String> workload = schemaChanged ? RandomWorkload.MIGRATED_SCHEMA : Workload.SCHEMA;
+    return Stream.concat(workload.stream(), otherTables.stream()).toList();
+  }
+
+  /// Accepts that a merge moves rows between the identities of a table that nodes have rebuilt in different ways.
+  void allowMovedRows() {
+    mayMoveRows = true;
   }
 
   void collectInSteps(SteppedCollection steps) {
@@ -111,7 +132,7 @@ final class FaultyStore extends SqliteStore {
     open(clock, Objects.requireNonNullElse(resumedSeed, firstActor));
     resumedSeed = null;
     isOpen = true;
-    if (hasRejected || schemaChanged) {
+    if (hasRejected || schemaChanged || !otherTables.isEmpty()) {
       updateSchema();
     }
   }
@@ -170,9 +191,14 @@ final class FaultyStore extends SqliteStore {
     RemoteResult result = replica().apply(effect);
     Commit schemaCommit = result.schema() == null ? null : result.schema().commit();
     LazyAssert.check(
-        schemaCommit == null || writesOnlyRandomDefaults(schemaCommit),
+        schemaCommit == null || mayMoveRows || writesOnlyRandomDefaults(schemaCommit),
         () -> "applying the replicated schema unexpectedly wrote rows");
+    hasWrittenAfterMerge |= result.orphanCommit() != null || schemaCommit != null;
     return record(result);
+  }
+
+  boolean hasWrittenAfterMerge() {
+    return hasWrittenAfterMerge;
   }
 
   private boolean writesOnlyRandomDefaults(Commit commit) {
@@ -225,8 +251,7 @@ final class FaultyStore extends SqliteStore {
     if (rejects) {
       return;
     }
-    SchemaResult result =
-        replica().applySchema(schemaChanged ? RandomWorkload.MIGRATED_SCHEMA : Workload.SCHEMA);
+    SchemaResult result = replica().applySchema(schemaFiles());
     LazyAssert.check(result.commit() == null, () -> "applying a schema unexpectedly wrote rows");
   }
 

@@ -25,7 +25,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /// The checks of a [SimCluster] that are too expensive for large or long simulations.
-final class FullChecks implements SimObserver {
+class FullChecks implements SimObserver {
   /// On average, one in this many applied batches is followed by a check of the version vector
   /// against the rows.
   private static final int BATCHES_PER_REPLICA_CHECK = 24;
@@ -53,10 +53,11 @@ final class FullChecks implements SimObserver {
 
   /// @param encoded whether every message must survive encoding and decoding
   /// @param config configures the world, given its observer
-  FullChecks(boolean encoded, Function<SimObserver, WorldConfig> config, SeededRandom random) {
+  FullChecks(
+      boolean encoded, Function<SimObserver, WorldConfig> config, SeededRandom random, int hosts) {
     this.encoded = encoded;
     sampling = random.stream("sampling");
-    world = new World(config.apply(this), random);
+    world = new World(config.apply(this), random, hosts);
     thresholds = new CrossedThresholds(world.worldConfig.nodes().sync());
   }
 
@@ -108,7 +109,7 @@ final class FullChecks implements SimObserver {
         _ ->
             new CatchUpCheck(
                 host.toString(),
-                !world.bootstrapOf(host).isEmpty(),
+                () -> world.hosts.stream().anyMatch(other -> other != host && !other.isDestroyed),
                 host::versionVector,
                 this::versionsOfPeer));
   }

@@ -1,12 +1,16 @@
 package dev.verdigris.sim;
 
 import dev.verdigris.model.ActorId;
+import dev.verdigris.model.ActorVersions;
+import dev.verdigris.model.Changeset;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Message;
 import dev.verdigris.protocol.Need;
 import dev.verdigris.sim.schedule.SeededRandom;
 import java.time.Duration;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -14,31 +18,40 @@ import org.jspecify.annotations.Nullable;
 /// is then left with versions whose dependencies no reachable node has.
 final class InterruptedSyncs implements BugInjection {
   private static final Duration SERVING_TIME_MAX = Duration.ofMillis(300);
-  private static final Duration ISOLATION = Duration.ofSeconds(6);
+
+  /// The longer one makes nodes give up on the dependencies.
+  private static final List<Duration> ISOLATIONS =
+      List.of(Duration.ofSeconds(6), Duration.ofSeconds(90));
+
+  private final BugInjection bug;
 
   /// Null unless the fault is active.
-  private @Nullable SimCluster cluster;
+  private @Nullable SystemCluster cluster;
 
-  private final RandomGenerator random;
-  private boolean isIsolating;
+  private RandomGenerator random = new SplittableRandom(0);
+  private boolean hasIsolated;
 
-  InterruptedSyncs(long seed) {
-    random = new SeededRandom(seed).stream("interrupted syncs");
+  /// @param bug is injected too
+  InterruptedSyncs(BugInjection bug) {
+    this.bug = bug;
   }
 
-  void begin(SimCluster target, Duration duration) {
+  /// @return ends the fault
+  Runnable begin(SystemCluster target, long seed) {
     cluster = target;
-    target.world().schedule.after(duration, () -> cluster = null);
+    random = new SplittableRandom(seed);
+    hasIsolated = false;
+    return () -> cluster = null;
   }
 
   @Override
   public List<Effect> filterEffect(int host, Effect effect) {
-    SimCluster target = cluster;
+    SystemCluster target = cluster;
     if (target == null) {
-      return List.of(effect);
+      return bug.filterEffect(host, effect);
     }
-    if (effect instanceof Effect.ServeChanges request && !isIsolating && random.nextBoolean()) {
-      ActorId server = target.world().hosts.get(host).actor;
+    if (effect instanceof Effect.ServeChanges request && !hasIsolated && random.nextBoolean()) {
+      ActorId server = target.world.hosts.get(host).actor;
       List<Need> ofOthers =
           request.needs().stream().filter(need -> !need.actor().equals(server)).toList();
       if (!ofOthers.isEmpty() && ofOthers.size() < request.needs().size()) {
@@ -46,25 +59,41 @@ final class InterruptedSyncs implements BugInjection {
         return List.of(new Effect.ServeChanges(request.session(), ofOthers, request.baseline()));
       }
     }
-    return effect instanceof Effect.Send(_, Message.Push _) ? List.of() : List.of(effect);
+    return effect instanceof Effect.Send(_, Message.Push _)
+        ? List.of()
+        : bug.filterEffect(host, effect);
   }
 
-  private void isolateSoon(SimCluster target, int host) {
-    isIsolating = true;
-    target
-        .world()
-        .schedule
-        .after(
-            SeededRandom.between(Duration.ZERO, SERVING_TIME_MAX, random),
-            () -> target.isolate(host));
-    target
-        .world()
-        .schedule
-        .after(
-            ISOLATION,
-            () -> {
-              target.heal(host);
-              isIsolating = false;
-            });
+  private void isolateSoon(SystemCluster target, int host) {
+    hasIsolated = true;
+    Duration isolation = ISOLATIONS.get(random.nextInt(ISOLATIONS.size()));
+    target.after(
+        SeededRandom.between(Duration.ZERO, SERVING_TIME_MAX, random),
+        () -> {
+          if (cluster != null) {
+            target.faults().partition(each -> each == host, isolation);
+          }
+        });
+  }
+
+  @Override
+  public boolean dropsRepairs() {
+    return bug.dropsRepairs();
+  }
+
+  @Override
+  public boolean skipsKeyComparison() {
+    return bug.skipsKeyComparison();
+  }
+
+  @Override
+  public List<Changeset> filterBatch(int host, List<Changeset> batch) {
+    return bug.filterBatch(host, batch);
+  }
+
+  @Override
+  public SortedMap<ActorId, ActorVersions> filterVersions(
+      int host, SortedMap<ActorId, ActorVersions> versionVector) {
+    return bug.filterVersions(host, versionVector);
   }
 }

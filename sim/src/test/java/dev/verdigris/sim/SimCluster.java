@@ -14,7 +14,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -79,7 +78,8 @@ public final class SimCluster implements AutoCloseable {
                     (_, actor) -> new FaultyStore(actor, config.clientDdl()),
                     observer,
                     bugInjection),
-            seededRandom);
+            seededRandom,
+            config.nodes());
     world = checks.world;
     schedule = world.schedule;
     convergence = new ConvergenceCheck(checks, config.convergenceTimeout());
@@ -197,10 +197,6 @@ public final class SimCluster implements AutoCloseable {
 
   World world() {
     return world;
-  }
-
-  Set<Threshold> crossedThresholds() {
-    return checks.thresholds.in(world);
   }
 
   // Operations for tests.

@@ -26,11 +26,12 @@ final class SmallLimits {
   /// Only every second of those seeds has short send queues, whose losses would keep broadcasts from the deeper
   /// levels of the tree.
   static ProtocolConfig protocols(long seed) {
-    if (!applyTo(seed)) {
-      return DEFAULT;
-    }
-    RandomGenerator random = new SeededRandom(seed).stream("limits");
-    boolean hasShortQueues = seed % 4 == 1;
+    return applyTo(seed) ? protocols(new SeededRandom(seed)) : DEFAULT;
+  }
+
+  static ProtocolConfig protocols(SeededRandom seeded) {
+    RandomGenerator random = seeded.stream("limits");
+    boolean hasShortQueues = seeded.seed() % 4 < 2;
     return new ProtocolConfig(
         DEFAULT.swim().with(new SwimConfig.Rings(random.nextInt(6, 10), 2, 2)),
         DEFAULT
@@ -48,35 +49,9 @@ final class SmallLimits {
         DEFAULT.catchUpTimeout());
   }
 
-  /// Returns the production limits, except that the shortest fault strands the provisional versions.
-  static ProtocolConfig strandingAtOnce() {
-    SyncConfig usual = SyncConfig.DEFAULT;
-    var sync =
-        new SyncConfig(
-            usual.clientSessionsMax(),
-            usual.serverSessionsMax(),
-            usual.roundMin(),
-            usual.roundMax(),
-            usual.gapGrace(),
-            usual.silenceTimeout(),
-            usual.idleTimeout(),
-            usual.serveTimeout(),
-            /* unavailableAfter= */ Duration.ZERO,
-            usual.requestsOutstandingMax(),
-            usual.versionsPerRequest(),
-            usual.sizes());
-    return new ProtocolConfig(
-        DEFAULT.swim(),
-        DEFAULT.broadcast(),
-        DEFAULT.intake(),
-        sync,
-        DEFAULT.retention(),
-        DEFAULT.catchUpTimeout());
-  }
-
-  static KeyComparison.Limits keyComparison(long seed) {
-    RandomGenerator random = new SeededRandom(seed).stream("key limits");
-    return applyTo(seed)
+  static KeyComparison.Limits keyComparison(boolean isSmall, SeededRandom seeded) {
+    RandomGenerator random = seeded.stream("key limits");
+    return isSmall
         ? new KeyComparison.Limits(random.nextInt(1, 3), random.nextInt(1, 4))
         : KeyComparison.Limits.DEFAULT;
   }

@@ -1,15 +1,7 @@
 package dev.verdigris.sim;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
-import java.util.Collection;
-import java.util.EnumMap;
-import java.util.Set;
-import java.util.function.Predicate;
-import java.util.stream.Stream;
-
 /// A size beyond which replication takes another path. With [SmallLimits], a run of seeds must cross each.
-enum Threshold {
+public enum Threshold {
   /// A writer broadcasts through hubs.
   HUBS,
   /// One relay gets several zones.
@@ -43,23 +35,5 @@ enum Threshold {
   /// A comparison of keys removes rows before it has read all tables.
   EARLY_REMOVAL,
   /// A collection of tombstones continues its scan after other work, and removes some.
-  SUSPENDED_COLLECTION;
-
-  /// Returns whether only a run that collects tombstones can cross it.
-  boolean needsCollection() {
-    return this == KEY_PAGES || this == EARLY_REMOVAL || this == SUSPENDED_COLLECTION;
-  }
-
-  /// Asserts that some run has crossed each of the `expected` thresholds, unless there were too few runs.
-  static void assertCrossed(
-      Collection<Set<Threshold>> runs, int runsMin, Predicate<Threshold> expected) {
-    if (runs.size() >= runsMin) {
-      var counts = new EnumMap<Threshold, Integer>(Threshold.class);
-      runs.forEach(run -> run.forEach(threshold -> counts.merge(threshold, 1, Integer::sum)));
-      System.out.println("runs that crossed each threshold: " + counts);
-      assertThat(counts.keySet())
-          .as("crossed thresholds")
-          .containsAll(Stream.of(values()).filter(expected).toList());
-    }
-  }
+  SUSPENDED_COLLECTION
 }

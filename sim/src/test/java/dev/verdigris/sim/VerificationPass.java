@@ -63,7 +63,10 @@ final class VerificationPass implements ReplicaAccess {
 
   @Override
   public List<ActorId> peers() {
-    return world.hosts.stream().filter(other -> other != host).map(other -> other.actor).toList();
+    return world.hosts.stream()
+        .filter(other -> other != host && !other.isDestroyed)
+        .map(other -> other.actor)
+        .toList();
   }
 
   @Override
@@ -85,7 +88,10 @@ final class VerificationPass implements ReplicaAccess {
 
   private VerifyResponse respond(ActorId node, VerifyRequest request) {
     SimHost target =
-        world.hosts.stream().filter(other -> other.actor.equals(node)).findFirst().orElse(null);
+        world.hosts.stream()
+            .filter(other -> other.actor.equals(node) && !other.isDestroyed)
+            .findFirst()
+            .orElse(null);
     if (host.process() != process
         || target == null
         || !target.isUp()

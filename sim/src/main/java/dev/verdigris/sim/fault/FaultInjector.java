@@ -115,7 +115,8 @@ public class FaultInjector {
   }
 
   void undoAfter(long nanos, Runnable undo) {
-    schedule.at(Math.min(schedule.elapsedNanos() + nanos, endNanos), undo);
+    long now = schedule.elapsedNanos(); // after the deadline if time was skipped
+    schedule.at(Math.max(now, Math.min(now + nanos, endNanos)), undo);
   }
 
   int anyHost(RandomGenerator random) {

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -19,7 +20,7 @@ import java.util.function.Supplier;
 /// its database has every version that each such peer had when the two met.
 public final class CatchUpCheck {
   private final String node;
-  private final boolean hasPeers;
+  private final BooleanSupplier hasPeers;
   private final Supplier<Map<ActorId, ActorVersions>> stored;
   private final Map<SyncId, ActorId> peersBySession = new TreeMap<>();
 
@@ -34,12 +35,12 @@ public final class CatchUpCheck {
   private final Set<SyncId> comparingGroups = new TreeSet<>();
   private boolean hasClaimed;
 
-  /// @param hasPeers whether the node has bootstrap peers
+  /// @param hasPeers whether any of the node's bootstrap peers exists
   /// @param stored reads the version vector from the database
   /// @param versionsOfPeer returns all that a peer would advertise now, or nothing if that is unknown
   public CatchUpCheck(
       String node,
-      boolean hasPeers,
+      BooleanSupplier hasPeers,
       Supplier<Map<ActorId, ActorVersions>> stored,
       Function<ActorId, Map<ActorId, ActorVersions>> versionsOfPeer) {
     this.node = node;
@@ -91,7 +92,7 @@ public final class CatchUpCheck {
     LazyAssert.check(!hasClaimed, () -> node + ": claims twice to have caught up");
     hasClaimed = true;
     LazyAssert.check(
-        !hasPeers || !claim.peers().isEmpty(),
+        !hasPeers.getAsBoolean() || !claim.peers().isEmpty(),
         () -> node + ": claims to have caught up without a peer");
     Map<ActorId, ActorVersions> own = stored.get();
     for (ActorId peer : claim.peers()) {

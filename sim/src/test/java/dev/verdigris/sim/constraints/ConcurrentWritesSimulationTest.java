@@ -1,6 +1,6 @@
 package dev.verdigris.sim.constraints;
 
-import static dev.verdigris.sim.constraints.GeneratedTable.anyOf;
+import static dev.verdigris.sim.system.Choices.anyOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.sim.constraints.UnorderedCluster.Fault;

@@ -1,6 +1,6 @@
 package dev.verdigris.sim.constraints;
 
-import static dev.verdigris.sim.constraints.GeneratedTable.anyOf;
+import static dev.verdigris.sim.system.Choices.anyOf;
 
 import dev.verdigris.crr.reap.Reaper;
 import dev.verdigris.deletion.KeyComparison;

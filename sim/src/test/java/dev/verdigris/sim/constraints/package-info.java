@@ -1,5 +1,5 @@
-/// Simulations that judge which rows survive, and not only whether nodes agree. Start with
-/// `SequentialWritesSimulationTest`. Each run is confined to one thread.
+/// A simulation of constraint actions in which changes arrive in any order. Start with
+/// `ConcurrentWritesSimulationTest`. Each run is confined to one thread.
 @NullMarked
 package dev.verdigris.sim.constraints;
 

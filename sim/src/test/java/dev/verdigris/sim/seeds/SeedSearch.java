@@ -1,5 +1,6 @@
 package dev.verdigris.sim.seeds;
 
+import dev.verdigris.sim.system.SystemSimulationTest;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -17,7 +18,8 @@ import java.util.function.LongSupplier;
 
 /// Runs seeded tests, and reports each failure with the command that replays it.
 ///
-/// The test classes get equal shares of the time, and the tests of a class take turns.
+/// The whole-system simulation gets half of the time, and the other test classes get equal shares of the rest.
+/// The tests of a class take turns.
 final class SeedSearch {
   /// A shorter run counts as this long, so that quick tests leave most of the time to simulations.
   private static final Duration CHARGE_MIN = Duration.ofSeconds(1);
@@ -85,7 +87,8 @@ final class SeedSearch {
     long elapsedNanos = System.nanoTime() - start;
     share.runs++;
     share.elapsedNanos += elapsedNanos;
-    share.chargedNanos += Math.max(elapsedNanos, CHARGE_MIN.toNanos());
+    int weight = test.type() == SystemSimulationTest.class ? Math.max(1, shares.size() - 1) : 1;
+    share.chargedNanos += Math.max(elapsedNanos, CHARGE_MIN.toNanos()) / weight;
     cause.ifPresent(each -> report(new Failure(test, seed), each));
     if (failures.stream().filter(each -> each.test.equals(test)).count() < FAILURES_PER_TEST_MAX) {
       share.turns.add(test);

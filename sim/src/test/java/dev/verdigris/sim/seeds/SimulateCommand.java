@@ -3,6 +3,7 @@ package dev.verdigris.sim.seeds;
 import static org.junit.platform.engine.discovery.ClassNameFilter.includeClassNamePatterns;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectPackage;
 
+import dev.verdigris.sim.system.Coverage;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -84,6 +85,9 @@ final class SimulateCommand {
         search.runFor(duration.minusNanos(System.nanoTime() - start), seeds);
         search.printSummary();
       }
+    }
+    if (Coverage.TOTAL.seeds() > 0) {
+      out.println(Coverage.TOTAL.report());
     }
     return search.hasFailed() ? FAILED : 0;
   }

@@ -1,4 +1,6 @@
-package dev.verdigris.sim.constraints;
+package dev.verdigris.sim.system;
+
+import static dev.verdigris.sim.system.Choices.anyOf;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -144,9 +146,5 @@ final class GeneratedTable {
       case CASE_INSENSITIVE -> (random.nextBoolean() ? "'k" : "'K") + number + "'";
       case COMPOSITE -> number / 2 + ", " + number % 2;
     };
-  }
-
-  static <T> T anyOf(List<T> choices, RandomGenerator random) {
-    return choices.get(random.nextInt(choices.size()));
   }
 }

@@ -3,64 +3,18 @@ package dev.verdigris.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.verdigris.protocol.Effect;
-import dev.verdigris.sim.fault.Fault;
 import dev.verdigris.sim.fault.FaultyStores;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeSet;
-import java.util.stream.LongStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /// Tests restored disks, cloned hosts and resumed snapshots. Each convergence check compares all nodes with a model of
 /// every committed transaction, of both branches.
-///
-/// `-Dverdigris.sim.fork-seeds=N` runs N random seeds.
-class ForkSimulationTest {
+class ForkScenarioTest {
   private static final int NODES = 5;
   private static final int WRITER = 4;
   private static final Duration SECOND = Duration.ofSeconds(1);
-
-  private static final BugInjection WITHOUT_REISSUE =
-      new BugInjection() {
-        @Override
-        public List<Effect> filterEffect(int host, Effect effect) {
-          return List.of(
-              effect instanceof Effect.Reissue(_, var actor)
-                  ? new Effect.Reissue(List.of(), actor)
-                  : effect);
-        }
-      };
-
-  static LongStream seeds() {
-    return LongStream.rangeClosed(1, Long.getLong("verdigris.sim.fork-seeds", 4));
-  }
-
-  @ParameterizedTest
-  @MethodSource("seeds")
-  @Tag("long")
-  void forksAmongOtherFaultsLoseNoWrite(long seed) {
-    SimConfig swarm = SimConfig.swarm(4 + (int) (seed % 4), seed);
-    var faults = new TreeSet<>(swarm.faults());
-    faults.addAll(List.of(Fault.RESTORED_DISK, Fault.CLONED_HOST, Fault.RESUMED_SNAPSHOT));
-    var config =
-        new SimConfig(
-            swarm.nodes(),
-            faults,
-            swarm.workloadDuration(),
-            100,
-            swarm.largeRows(),
-            swarm.encoded(),
-            swarm.convergenceTimeout());
-    try (var cluster =
-        new SimCluster(config, SmallLimits.protocols(seed), seed, BugInjection.NONE)) {
-      assertThat(cluster.runWorkload().commits()).isPositive();
-    }
-  }
 
   @Test
   void restoredNodeThatRestartsInIsolationKeepsBothBranches() {
@@ -73,7 +27,7 @@ class ForkSimulationTest {
 
   @Test
   void checksDetectLostWritesIfVersionsAreNotReissued() {
-    try (SimCluster cluster = started(WITHOUT_REISSUE)) {
+    try (SimCluster cluster = started(Bugs.VERSIONS_NOT_REISSUED)) {
       restoreInIsolation(cluster);
       assertThatThrownBy(cluster::awaitConvergence).hasMessageContaining("after convergence");
     }

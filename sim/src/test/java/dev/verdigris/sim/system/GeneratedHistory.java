@@ -1,6 +1,6 @@
-package dev.verdigris.sim.constraints;
+package dev.verdigris.sim.system;
 
-import dev.verdigris.sim.constraints.GeneratedTable.ForeignKey;
+import dev.verdigris.sim.system.GeneratedTable.ForeignKey;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -242,6 +242,6 @@ final class GeneratedHistory {
   }
 
   private <T> T anyOf(List<T> choices) {
-    return GeneratedTable.anyOf(choices, random);
+    return Choices.anyOf(choices, random);
   }
 }

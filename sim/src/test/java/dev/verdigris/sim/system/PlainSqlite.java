@@ -1,4 +1,4 @@
-package dev.verdigris.sim.constraints;
+package dev.verdigris.sim.system;
 
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -10,7 +10,7 @@ import java.util.List;
 import org.sqlite.SQLiteConnection;
 
 /// One ordinary SQLite database. It is the oracle, so it uses sqlite-jdbc and no code of Verdigris.
-public final class PlainSqlite implements AutoCloseable {
+final class PlainSqlite implements AutoCloseable {
   static final String FOREIGN_KEYS_OFF = "PRAGMA foreign_keys = OFF";
 
   private static final int SQLITE_CONSTRAINT = 19;
@@ -18,7 +18,7 @@ public final class PlainSqlite implements AutoCloseable {
   private final Connection connection;
   private int triggers;
 
-  public PlainSqlite() throws SQLException {
+  PlainSqlite() throws SQLException {
     connection = DriverManager.getConnection("jdbc:sqlite::memory:");
     execute("PRAGMA recursive_triggers = ON");
   }
@@ -26,7 +26,7 @@ public final class PlainSqlite implements AutoCloseable {
   /// Runs one transaction, which may start with [#FOREIGN_KEYS_OFF].
   ///
   /// @return false if it violated a constraint and was rolled back
-  public boolean transact(List<String> statements) throws SQLException {
+  boolean transact(List<String> statements) throws SQLException {
     execute(statements.contains(FOREIGN_KEYS_OFF) ? FOREIGN_KEYS_OFF : "PRAGMA foreign_keys = ON");
     execute("BEGIN");
     try {
@@ -81,7 +81,7 @@ public final class PlainSqlite implements AutoCloseable {
   }
 
   /// Returns the first column of a query.
-  public List<String> texts(String query) throws SQLException {
+  List<String> texts(String query) throws SQLException {
     try (Statement statement = connection.createStatement();
         ResultSet rows = statement.executeQuery(query)) {
       var texts = new ArrayList<String>();

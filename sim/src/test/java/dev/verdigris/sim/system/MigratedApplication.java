@@ -1,0 +1,313 @@
+package dev.verdigris.sim.system;
+
+import dev.verdigris.sim.Endpoint;
+import dev.verdigris.sim.RareState;
+import dev.verdigris.sim.system.TableVersion.Column;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// An application with a history of migrations. At its start on a host, it runs those that the replicated table
+/// `migrations` does not list there, which on a new host can be all of them. It then writes its table.
+///
+/// Like a real one, it fails instead of writing if the host's table is not what that list says.
+final class MigratedApplication {
+  private static final int MIGRATIONS_MAX = 7;
+  private static final int KEYS = 8;
+  static final int FIRST_PHONE = 5_550_100;
+  private static final int PHONES = 7;
+  private static final String FOREIGN_KEYS_OFF = "PRAGMA foreign_keys = OFF";
+  private static final String CREATE_LIST =
+      "CREATE TABLE IF NOT EXISTS migrations (number INTEGER PRIMARY KEY NOT NULL)";
+
+  /// How a tool sends the statements of the pending migrations.
+  enum Batching {
+    ONE_TRANSACTION,
+    TRANSACTION_PER_MIGRATION,
+    TRANSACTION_PER_STATEMENT
+  }
+
+  private final Clients clients;
+  private final List<Migration> history;
+  private final List<Batching> batchings;
+
+  /// By [TableVersion#creation].
+  private final Map<Integer, TableHistory> tables = new TreeMap<>();
+
+  /// The last transaction of each run, by the number of the migration.
+  private final Map<Integer, List<Write>> runs = new TreeMap<>();
+
+  /// The migration whose table a write has changed.
+  private final Map<Write, Integer> versionOfWrite = new HashMap<>();
+
+  private final int pastMigrations;
+  private int released;
+
+  /// The last rebuild that may discard concurrent writes to the older table: one whose response had a notice, or
+  /// whose statements were separate transactions.
+  private int lastReplacement;
+
+  /// @param past the migrations that have already been released
+  MigratedApplication(Clients clients, List<Migration> past, RandomGenerator random) {
+    this.clients = clients;
+    history = new ArrayList<>(past);
+    if (history.isEmpty()) {
+      history.add(Migration.first(random.nextBoolean()));
+    }
+    released = history.size();
+    pastMigrations = past.size();
+    while (history.size() < MIGRATIONS_MAX) {
+      history.add(history.getLast().next(random));
+    }
+    List<Batching> all = List.of(Batching.values());
+    batchings = random.nextBoolean() ? all : List.of(Choices.anyOf(all, random));
+  }
+
+  /// Records the migrations and rows with which these hosts have started.
+  void recordPast(Endpoint node, Rows rows, List<Integer> hosts) {
+    Write write = clients.writes.addWithoutToken(node, hosts);
+    IntStream.rangeClosed(1, released)
+        .forEach(each -> runs.put(each, new ArrayList<>(List.of(write))));
+    versionOfWrite.put(write, released);
+    historyOf(tableOf(released)).record(write, Rows.none(), rows, List.of());
+  }
+
+  void releaseNextMigration() {
+    released = Math.min(released + 1, history.size());
+  }
+
+  /// Runs the pending migrations on a host.
+  void start(Endpoint node, RandomGenerator random) {
+    Batching batching = Choices.anyOf(batchings, random);
+    int applied = appliedOn(node);
+    if (applied >= released || !hasTableOf(applied, node)) {
+      return;
+    }
+    if (applied == 0 && runs.size() > 1) {
+      clients.cluster.reach(RareState.MIGRATIONS_REPLAYED);
+    }
+    int size = batching == Batching.ONE_TRANSACTION ? released : 1;
+    boolean succeeded = true;
+    for (int done = applied; succeeded && done < released; done += size) {
+      succeeded = run(node, history.subList(done, Math.min(done + size, released)), batching);
+    }
+  }
+
+  private boolean run(Endpoint node, List<Migration> migrations, Batching batching) {
+    int from = migrations.getFirst().number() - 1;
+    Rows before = from == 0 ? Rows.none() : read(node, tableOf(from));
+    boolean hasPlaceholders = !node.query(conflictsQuery(from)).isEmpty();
+    var statements = new ArrayList<>(List.of(CREATE_LIST));
+    for (Migration migration : migrations) {
+      statements.addAll(migration.statements());
+      statements.add("INSERT OR IGNORE INTO migrations VALUES (" + migration.number() + ")");
+    }
+    boolean isSplit = batching == Batching.TRANSACTION_PER_STATEMENT;
+    Write last = null;
+    boolean mayDiscard = isSplit;
+    for (List<String> transaction :
+        isSplit ? statements.stream().map(List::of).toList() : List.of(statements)) {
+      Clients.Result result =
+          clients.execute(
+              node, Stream.concat(Stream.of(FOREIGN_KEYS_OFF), transaction.stream()).toList());
+      if (result.response().error() != null) {
+        return onFailure(node, transaction, result.response().error(), last);
+      }
+      last = result.write() == null ? last : result.write();
+      mayDiscard |= !result.response().notices().isEmpty();
+    }
+    if (last != null) {
+      record(last, migrations, before, mayDiscard, hasPlaceholders);
+    }
+    return true;
+  }
+
+  /// A migration may fail as a whole, for example if a part of another host's run has arrived. But if it fails in
+  /// the middle, the client's own statements no longer leave the table.
+  private boolean onFailure(
+      Endpoint node, List<String> transaction, String error, @Nullable Write earlierStatement) {
+    if (earlierStatement != null) {
+      throw new Violation(
+          Violation.Rule.TABLES_SURVIVE,
+          "%s rejects %s in the middle of a migration: %s".formatted(node, transaction, error));
+    }
+    return false;
+  }
+
+  private String conflictsQuery(int version) {
+    return version == 0 || !isUnique(tableOf(version).columns().get(Migration.PHONE))
+        ? "SELECT 1 WHERE false"
+        : "SELECT 1 FROM verdigris_conflicts WHERE table_name = '%s'"
+            .formatted(tableOf(version).name());
+  }
+
+  private void record(
+      Write write,
+      List<Migration> migrations,
+      Rows before,
+      boolean mayDiscard,
+      boolean hasPlaceholders) {
+    for (Migration migration : migrations) {
+      List<Write> earlier = runs.computeIfAbsent(migration.number(), _ -> new ArrayList<>());
+      if (migration.isRebuild()) {
+        lastReplacement = Math.max(lastReplacement, mayDiscard ? migration.number() : 0);
+        reachIf(!earlier.isEmpty(), RareState.REBUILD_REPEATED);
+        reachIf(hasPlaceholders, RareState.PLACEHOLDER_REBUILT);
+      }
+      earlier.add(write);
+    }
+    Migration last = migrations.getLast();
+    boolean keepsRows = last.result().creation() < migrations.getFirst().number();
+    if (mayDiscard && keepsRows && migrations.stream().anyMatch(Migration::isRebuild)) {
+      versionOfWrite.put(write, last.number());
+      historyOf(last.result()).recordCopy(write, before);
+    }
+  }
+
+  private void reachIf(boolean isReached, RareState state) {
+    if (isReached) {
+      clients.cluster.reach(state);
+    }
+  }
+
+  void write(Endpoint node, RandomGenerator random) {
+    int version = appliedOn(node);
+    if (version == 0 || !hasTableOf(version, node)) {
+      return;
+    }
+    TableVersion table = tableOf(version);
+    Rows before = read(node, table);
+    Write write = clients.execute(node, List.of(statement(table, before, random))).write();
+    if (write != null) {
+      versionOfWrite.put(write, version);
+      historyOf(table).record(write, before, read(node, table), List.of());
+    }
+  }
+
+  private String statement(TableVersion table, Rows rows, RandomGenerator random) {
+    int key = random.nextInt(KEYS);
+    String value = "'" + clients.newValue() + "'";
+    if (!rows.byKey().containsKey("" + key)) {
+      List<String> values = new ArrayList<>(table.columns().stream().map(_ -> value).toList());
+      values.set(Migration.PHONE, "" + (FIRST_PHONE + random.nextInt(PHONES)));
+      return "INSERT INTO %s (%s) VALUES (%d, %s)"
+          .formatted(table.name(), table.columnList(), key, String.join(", ", values));
+    }
+    Column column = Choices.anyOf(table.columns(), random);
+    return column.identity().equals("phone")
+        ? "DELETE FROM %s WHERE id = %d".formatted(table.name(), key)
+        : "UPDATE %s SET %s = %s WHERE id = %d".formatted(table.name(), column.name(), value, key);
+  }
+
+  /// Checks the table of a settled node. A migration that is lost with a disk may leave anything.
+  void judge(Endpoint node) {
+    if (runs.isEmpty()
+        || !runs.values().stream().allMatch(each -> each.stream().anyMatch(Write::mustSurvive))) {
+      return;
+    }
+    int version = runs.keySet().stream().mapToInt(each -> each).max().orElseThrow();
+    TableVersion table = tableOf(version);
+    if (!hasTableOf(version, node)) {
+      throw new Violation(
+          Violation.Rule.TABLES_SURVIVE,
+          "%s has the columns %s in %s instead of %s, and the tables %s"
+              .formatted(
+                  node,
+                  node.texts(table.describingQuery()),
+                  table.name(),
+                  table.description(),
+                  node.texts(
+                      "SELECT name FROM sqlite_schema WHERE type = 'table' AND name LIKE '%people%'"
+                          + " AND name NOT LIKE '%vg%'")));
+    }
+    Rows shown = read(node, table);
+    Optional<String> contradiction =
+        historyOf(table)
+            .findContradiction(
+                shown, identities(table), cell -> isRequired(cell, shown), clients.discarded);
+    if (contradiction.isPresent()) {
+      throw new Violation(Violation.Rule.TABLES_SURVIVE, "on " + node + ", " + contradiction.get());
+    }
+  }
+
+  /// A rebuild may lose a listed value of a row that it keeps: one for which a placeholder stood, or one whose
+  /// write has crossed the move of a split table.
+  private boolean isRequired(TableHistory.CellWrite cell, Rows shown) {
+    Write write = cell.write();
+    boolean mayBeListed = cell.column().equals("phone") || hasSplitTable();
+    return write.mustSurvive()
+        && versionOfWrite.getOrDefault(write, 0) >= lastReplacement
+        && !(mayBeListed
+            && shown.byKey().containsKey(cell.key())
+            && clients.discarded.hasLostInRebuild(cell.key(), cell.value()));
+  }
+
+  /// Returns whether a rebuild may have replaced the table on one host, and run in place on another.
+  private boolean hasSplitTable() {
+    return history.stream()
+        .anyMatch(
+            each ->
+                each.isRebuild()
+                    && each.number() <= Math.max(lastReplacement, pastMigrations)
+                    && runs.getOrDefault(each.number(), List.of()).size() > 1);
+  }
+
+  private static int appliedOn(Endpoint node) {
+    return node.query("SELECT 1 FROM sqlite_schema WHERE name = 'migrations'").isEmpty()
+        ? 0
+        : Integer.parseInt(
+            node.texts("SELECT coalesce(max(number), 0) FROM migrations").getFirst());
+  }
+
+  private boolean hasTableOf(int version, Endpoint node) {
+    return version == 0
+        ? node.query(
+                "SELECT 1 FROM sqlite_schema WHERE name GLOB '*people*' AND name NOT GLOB '*__vg*'"
+                    + " AND type = 'table'")
+            .isEmpty()
+        : node.texts(tableOf(version).describingQuery()).equals(tableOf(version).description());
+  }
+
+  private TableVersion tableOf(int version) {
+    return history.get(version - 1).result();
+  }
+
+  private TableHistory historyOf(TableVersion table) {
+    List<String> columns =
+        Stream.concat(
+                Stream.of("name", "phone"),
+                IntStream.rangeClosed(2, MIGRATIONS_MAX).mapToObj(number -> "c" + number))
+            .toList();
+    return tables.computeIfAbsent(table.creation(), _ -> new TableHistory("people", columns));
+  }
+
+  private static List<String> identities(TableVersion table) {
+    return table.columns().stream().map(Column::identity).toList();
+  }
+
+  private static Rows read(Endpoint node, TableVersion table) {
+    List<String> values = table.columns().stream().map(column -> valueOf(table, column)).toList();
+    return Rows.read(
+        node,
+        "SELECT id, %s FROM %s".formatted(String.join(", ", values), table.name()),
+        identities(table));
+  }
+
+  /// Returns the SQL for the value that a client has written, or NULL for a default or a placeholder.
+  private static String valueOf(TableVersion table, Column column) {
+    String value =
+        isUnique(column) ? Rows.writtenValue(table.name(), column.name()) : column.name();
+    return "iif(%1$s GLOB 'v*' OR %1$s GLOB '555010[0-9]', %1$s, NULL)".formatted(value);
+  }
+
+  private static boolean isUnique(Column column) {
+    return column.constraints().contains("UNIQUE");
+  }
+}

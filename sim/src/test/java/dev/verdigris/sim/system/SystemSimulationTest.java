@@ -1,0 +1,59 @@
+package dev.verdigris.sim.system;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.verdigris.sim.SystemCluster;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// Runs the whole-system simulation. `-Dverdigris.sim.seeds=N` runs N seeds.
+@Tag("long")
+public class SystemSimulationTest {
+  private static final int SEEDS = 40;
+
+  /// From this many seeds on, they must together reach every pair of features, rare state and size threshold.
+  private static final int COVERING_SEEDS = 300;
+
+  private static int seedsBefore;
+
+  static LongStream seeds() {
+    return LongStream.rangeClosed(1, Long.getLong("verdigris.sim.seeds", SEEDS));
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void noSeedBreaksARule(long seed) {
+    WholeSystem.check(seed, Coverage.TOTAL);
+  }
+
+  @Test
+  void sameSeedGivesSameHistoryAndTrace() {
+    Plan plan = Plan.of(1);
+    SystemRun.Outcome first = SystemRun.run(plan, SystemCluster::new);
+
+    assertThat(first.writes()).isPositive();
+    assertThat(SystemRun.run(plan, SystemCluster::new)).isEqualTo(first);
+  }
+
+  @BeforeAll
+  static void countEarlierSeeds() {
+    seedsBefore = Coverage.TOTAL.seeds();
+  }
+
+  /// `build/simulate` runs one seed at a time, and prints the report itself.
+  @AfterAll
+  static void reportCoverage() {
+    int seeds = Coverage.TOTAL.seeds() - seedsBefore;
+    if (seeds > 1) {
+      System.out.println(Coverage.TOTAL.report());
+    }
+    if (seeds >= COVERING_SEEDS) {
+      assertThat(Coverage.TOTAL.unreached()).as("what no seed has reached").isEmpty();
+    }
+  }
+}

@@ -1,0 +1,166 @@
+package dev.verdigris.sim.system;
+
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// The acknowledged writes to one table, and the judge of rows that a node shows for it.
+///
+/// It does not know the merge rule. It only knows which writes a client has *replaced*: those whose value
+/// it had read, and those that its node was known to have. Any other write to the same cell is concurrent,
+/// and may win. So a cell is wrong if it shows a value that a surviving write has replaced, or that no client
+/// has written. A deletion writes NULL to all cells of its row.
+final class TableHistory {
+  /// @param isInsert whether the writer's node lacked the row
+  /// @param replaced the IDs of the writes to this cell that this one has replaced, directly or not
+  record CellWrite(
+      Write write,
+      String key,
+      String column,
+      @Nullable String value,
+      boolean isInsert,
+      BitSet replaced) {}
+
+  final String name;
+  private final List<String> columns;
+  private final SortedMap<String, Map<String, List<CellWrite>>> cellsByKey = new TreeMap<>();
+
+  /// @param columns all that the table has at any time
+  TableHistory(String name, List<String> columns) {
+    this.name = name;
+    this.columns = columns;
+  }
+
+  /// Records a transaction by the rows that its client has read before and after it.
+  ///
+  /// @param rewritten the keys of rows that it has written whole, even if their values are the same
+  void record(Write write, Rows before, Rows after, Collection<String> rewritten) {
+    var keys = new TreeSet<>(before.byKey().keySet());
+    keys.addAll(after.byKey().keySet());
+    for (String key : keys) {
+      boolean isInsert = !before.byKey().containsKey(key);
+      boolean isWhole = isInsert || !after.byKey().containsKey(key) || rewritten.contains(key);
+      for (String column : columns) {
+        String old = before.row(key).get(column);
+        String value = after.row(key).get(column);
+        if (isWhole || !Objects.equals(old, value)) {
+          List<CellWrite> writes = writesTo(key, column);
+          writes.add(
+              new CellWrite(write, key, column, value, isInsert, replacedBy(write, old, writes)));
+        }
+      }
+    }
+  }
+
+  /// Records a transaction that writes all these rows again, into a copy of the table.
+  void recordCopy(Write write, Rows rows) {
+    record(write, rows, rows, rows.byKey().keySet());
+  }
+
+  /// Records a transaction that deletes a key, although its node lacks that key.
+  void recordDeletion(Write write, String key) {
+    for (String column : columns) {
+      List<CellWrite> writes = writesTo(key, column);
+      writes.add(new CellWrite(write, key, column, null, false, replacedBy(write, null, writes)));
+    }
+  }
+
+  private List<CellWrite> writesTo(String key, String column) {
+    return cellsByKey
+        .computeIfAbsent(key, _ -> new TreeMap<>())
+        .computeIfAbsent(column, _ -> new ArrayList<>());
+  }
+
+  /// A value that several clients have written does not show which of their writes the node had.
+  private static BitSet replacedBy(Write write, @Nullable String old, List<CellWrite> earlier) {
+    boolean isDistinct =
+        old != null && earlier.stream().filter(each -> old.equals(each.value)).count() == 1;
+    var replaced = new BitSet();
+    for (CellWrite each : earlier) {
+      if (each.write.holders.contains(write.origin.host())
+          || (isDistinct && Objects.equals(old, each.value))) {
+        replaced.set(each.write.id);
+        replaced.or(each.replaced);
+      }
+    }
+    return replaced;
+  }
+
+  /// Describes a cell that contradicts the history, if there is one.
+  ///
+  /// @param shownColumns those that the node's schema has
+  /// @param required the writes that the node must have
+  Optional<String> findContradiction(
+      Rows shown,
+      List<String> shownColumns,
+      Predicate<CellWrite> required,
+      DiscardedWrites discarded) {
+    Set<String> keys = new TreeSet<>(cellsByKey.keySet());
+    keys.addAll(shown.byKey().keySet());
+    for (String key : keys) {
+      for (String column : shownColumns) {
+        String value = shown.row(key).get(column);
+        List<CellWrite> writes =
+            cellsByKey.getOrDefault(key, Map.of()).getOrDefault(column, List.of());
+        String reason = contradiction(key, value, writes, required, discarded);
+        if (reason != null) {
+          return Optional.of(
+              "%s.%s of row %s is %s, %s"
+                  .formatted(
+                      name,
+                      column,
+                      key,
+                      shown.byKey().containsKey(key) ? value : "absent",
+                      reason));
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  private @Nullable String contradiction(
+      String key,
+      @Nullable String value,
+      List<CellWrite> writes,
+      Predicate<CellWrite> required,
+      DiscardedWrites discarded) {
+    List<CellWrite> sources =
+        writes.stream().filter(each -> Objects.equals(each.value, value)).toList();
+    if (value != null && sources.isEmpty()) {
+      return "which no client has written";
+    }
+    if (discarded.hasMissedDeletion(name, key)
+        || (value == null && discarded.hasAction(name, key))
+        || (discarded.mayHaveCollectedTombstones() && hasConcurrentInserts(writes))) {
+      return null;
+    }
+    for (CellWrite each : writes.reversed()) {
+      if (required.test(each)
+          && sources.stream().allMatch(source -> each.replaced.get(source.write.id))) {
+        return "although %s has set it to %s".formatted(each.write, each.value);
+      }
+    }
+    return null;
+  }
+
+  /// If a tombstone is collected, a concurrent insert of its key revives the row, with values of either insert.
+  private static boolean hasConcurrentInserts(List<CellWrite> writes) {
+    List<CellWrite> inserts = writes.stream().filter(CellWrite::isInsert).toList();
+    for (int i = 1; i < inserts.size(); i++) {
+      if (!inserts.get(i).replaced.get(inserts.get(i - 1).write.id)) {
+        return true;
+      }
+    }
+    return false;
+  }
+}
