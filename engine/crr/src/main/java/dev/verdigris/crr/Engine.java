@@ -511,6 +511,11 @@ public final class Engine implements AutoCloseable {
         .run();
   }
 
+  /// Returns the number of the local version that is being captured.
+  public long capturedVersion() {
+    return capture.version();
+  }
+
   /// Records that the local transaction discards a value which its client could not see.
   public void recordLostValue(String table, Placeholder lost) {
     schemaDiscards.recordLostValue(table, lost, capture.version());

@@ -266,9 +266,16 @@ final class ClusterTable {
         .run();
   }
 
-  /// Puts the drop of a table into the local version again. Receivers then know that the version's
-  /// deletions from that table only free space; see [TableDrops].
-  void repeatDrop(String identity) {
+  /// Announces that the local version moves the rows of a dropped table; see [TableDrops]. The row has a
+  /// name of its own, because sync omits what another version has overwritten.
+  ///
+  /// Earlier releases recognize only the drop, so this also puts that into the version again.
+  void announceMove(String identity, String heir) {
+    sql.get("INSERT OR IGNORE INTO " + NAME + "(tbl, kind, name) VALUES (?1, ?2, ?3)")
+        .bindText(1, identity)
+        .bindText(2, TableDrops.MOVED_TO + heir)
+        .bindText(3, engine.actor().toUuidString() + " " + engine.capturedVersion())
+        .run();
     sql.get(
             "UPDATE "
                 + NAME

@@ -197,7 +197,7 @@ final class SplitTables {
   private boolean tryMoveRows(String dropped, String heir, ClusterElements elements) {
     String failure = new RowTransfer(engine, materializer, elements, dropped, heir).tryRun();
     if (failure == null) {
-      schemaTable.repeatDrop(dropped);
+      schemaTable.announceMove(dropped, elements.identity(heir));
     } else {
       String reason = "the rows that it has under the identity " + dropped + " cannot be moved: ";
       materializer.failures().put(heir, reason + failure);

@@ -125,6 +125,28 @@ public final class DiscardDetector {
     }
   }
 
+  /// Lists the rows that the winning version moves out of a dropped table although another version has deleted them.
+  ///
+  /// @param inserts the version's changes to the target, before they are merged
+  public void beforeMove(ReplicatedTable source, ReplicatedTable target, List<Change> inserts) {
+    for (PackedKey key : inserts.stream().map(Change::key).distinct().toList()) {
+      ClockRow clock = ClockRow.find(sql, source, key);
+      // If the target has the key, the deletion belongs to an earlier move or to the drop.
+      if (clock != null
+          && !clock.isAlive()
+          && clock.site() != site
+          && ClockRow.find(sql, target, key) == null) {
+        add(
+            Cause.REVIVED,
+            source.isPresent() ? source : target,
+            key,
+            null,
+            side(SqlValue.NULL, clock.site(), clock.version()),
+            null);
+      }
+    }
+  }
+
   /// Examines all rows of a table when the winning version drops it or one of its columns.
   ///
   /// @param dropped the column, or -1 for the whole table

@@ -129,6 +129,12 @@ public final class Merger {
       int from = next;
       int until = endOfTable(from, changes.size());
       ReplicatedTable table = tableOf[from].table();
+      for (String identity : drops.movedTo(table)) {
+        ReplicatedTable source = tables.findByIdentity(identity, table.keys().size());
+        if (discards != null && source != null) {
+          discards.beforeMove(source, table, changes.subList(from, until));
+        }
+      }
       if (table.isPresent() && drops.contains(table)) {
         if (discards != null && !drops.isRepeated(table)) {
           discards.beforeDrop(table, changes.subList(from, until));

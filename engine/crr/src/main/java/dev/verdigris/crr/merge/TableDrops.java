@@ -1,25 +1,37 @@
 package dev.verdigris.crr.merge;
 
+import dev.verdigris.crr.tables.Keys;
 import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.model.Change;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.SqlValue;
+import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /// Finds the tables that one remote version drops.
 ///
 /// `DROP TABLE` replicates as a deletion of each row, and a row of the cluster schema. The deletions
 /// only free space: if the table is being rebuilt, its rows still exist in the successor. They must
-/// therefore fire no trigger and no foreign key action.
+/// therefore fire no trigger and no foreign key action. The same holds for a version that moves the
+/// remaining rows of a dropped table to another one.
 public final class TableDrops {
   /// The replicated table that stores the cluster schema.
   public static final String SCHEMA_TABLE = Names.TABLE_PREFIX + "schema";
 
+  /// Followed by the identity that receives the rows, this is the kind of the schema row that announces a move.
+  public static final String MOVED_TO = "TABLE MOVED TO ";
+
   private final Set<PackedKey> schemaRows = new HashSet<>();
+
+  /// The identity to which the version moves the rows of each dropped one.
+  private final SortedMap<String, String> moves = new TreeMap<>();
 
   private final Supplier<Set<String>> droppedTables;
 
@@ -33,6 +45,7 @@ public final class TableDrops {
 
   void clear() {
     schemaRows.clear();
+    moves.clear();
   }
 
   /// Examines a change of the version.
@@ -42,19 +55,40 @@ public final class TableDrops {
         droppedEarlier = droppedTables.get();
       }
       schemaRows.add(change.key());
+      List<SqlValue> key = Keys.values(change.key());
+      if (key.size() > 1 && textOf(key.get(1)).startsWith(MOVED_TO)) {
+        moves.put(textOf(key.getFirst()), textOf(key.get(1)).substring(MOVED_TO.length()));
+      }
     }
+  }
+
+  private static String textOf(SqlValue value) {
+    return value instanceof SqlValue.Text(var utf8) ? new String(utf8, StandardCharsets.UTF_8) : "";
+  }
+
+  /// Returns the identities whose rows the version moves to a table.
+  List<String> movedTo(ReplicatedTable table) {
+    return moves.isEmpty()
+        ? List.of()
+        : moves.entrySet().stream()
+            .filter(move -> move.getValue().equals(table.identity()))
+            .map(Map.Entry::getKey)
+            .toList();
   }
 
   /// Returns whether another version has also dropped a table that this one [drops][#contains].
   boolean isRepeated(ReplicatedTable table) {
-    return droppedEarlier.contains(table.identity());
+    return droppedEarlier.contains(table.identity()) || moves.containsKey(table.identity());
   }
 
   boolean contains(ReplicatedTable table) {
-    return !schemaRows.isEmpty()
-        && schemaRows.contains(
-            PackedKey.pack(
-                List.of(
-                    SqlValue.of(table.identity()), SqlValue.of("TABLE DROPPED"), SqlValue.of(""))));
+    return moves.containsKey(table.identity())
+        || !schemaRows.isEmpty()
+            && schemaRows.contains(
+                PackedKey.pack(
+                    List.of(
+                        SqlValue.of(table.identity()),
+                        SqlValue.of("TABLE DROPPED"),
+                        SqlValue.of(""))));
   }
 }

@@ -31,6 +31,8 @@ class ReplayedMigrationTest {
       List.of(CREATE.replace(" t(", " initial("), "ALTER TABLE initial RENAME TO t");
   private static final String COLUMNS = "id INTEGER PRIMARY KEY, name TEXT NOT NULL";
   private static final String ROWS = "SELECT id, name FROM t ORDER BY id";
+  private static final String REVIVED =
+      "SELECT table_name, key FROM verdigris_discarded_writes WHERE cause = 'revived'";
   private static final String TABLES =
       "SELECT name FROM sqlite_schema WHERE type = 'table' AND name NOT GLOB '*__vg_*'"
           + " AND name NOT GLOB 'verdigris_*' ORDER BY 1";
@@ -170,6 +172,35 @@ class ReplayedMigrationTest {
     b.apply(run(a, "INSERT INTO t VALUES (1, 'late')"));
 
     assertThat(text(b, ROWS)).isEqualTo("1,late");
+  }
+
+  /// The node with the greater actor ID wins the tie between the two deletions.
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void deleteThatCrossesTheMoveIsListed(boolean winsTie) {
+    split();
+    run(a, "INSERT INTO t VALUES (1, 'deleted'), (2, 'stays')");
+    Replica third = group.open();
+    Peers.sendMissing(a, third);
+    Replica deleting = winsTie ? third : a;
+    run(deleting, "DELETE FROM t WHERE id = 1");
+
+    Peers.sendMissing(winsTie ? a : third, b);
+    Peers.sendMissing(b, deleting);
+
+    assertThat(text(deleting, REVIVED)).isEqualTo("t,1");
+    assertOnAll(ROWS, "1,deleted 2,stays");
+  }
+
+  @Test
+  void concurrentMovesListNoRowAsRevived() {
+    split();
+    run(a, "INSERT INTO t VALUES (1, 'a')");
+    List<Changeset> replay = Peers.writtenBy(b);
+    b.apply(Peers.writtenBy(a));
+    a.apply(replay);
+
+    assertOnAll(REVIVED, "");
   }
 
   @Test
