@@ -84,11 +84,11 @@ final class Command {
   static boolean usesPaths(List<String> words) {
     String program = words.getFirst();
     Stream<String> installed =
-        Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
+        Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator, -1))
             .map(directory -> directory + File.separator + program);
     // An argument of `sh -c` may itself specify a script.
     Stream<String> arguments =
-        words.stream().flatMap(word -> Stream.of(word.split("[\\s;&|'\"]+")));
+        words.stream().flatMap(word -> Stream.of(word.split("[\\s;&|'\"]+", -1)));
     return words.stream().anyMatch(Command::mentionsPaths)
         || Stream.concat(installed, Stream.concat(words.stream(), arguments))
             .distinct()

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Collectors;
@@ -73,24 +74,46 @@ final class Installer {
   }
 
   private static void check(List<String> check, List<Change> changes) throws InterruptedException {
-    if (check.stream().anyMatch(word -> word.contains(CANDIDATE))) {
-      for (Change change : changes) {
-        checkCandidate(check, change);
-      }
-    } else if (changes.size() > 1 && Command.usesPaths(check)) {
-      for (Change change : changes) {
-        checkInPlace(check, List.of(change));
-      }
-    } else if (!checkInPlace(check, changes) && changes.size() > 1) {
-      for (Change change : changes) {
-        if (begin(change)) {
-          checkInPlace(check, List.of(change));
-        }
+    boolean isJoint = changes.size() > 1 && !hasCandidate(check) && !Command.usesPaths(check);
+    if (isJoint && checkInPlace(check, changes)) {
+      return;
+    }
+    for (Change change : changes) {
+      if ((!isJoint || begin(change)) && !checkAlone(check, change)) {
+        tryOlderVersion(check, change);
       }
     }
   }
 
-  private static void checkCandidate(List<String> check, Change change)
+  private static boolean hasCandidate(List<String> check) {
+    return check.stream().anyMatch(word -> word.contains(CANDIDATE));
+  }
+
+  /// Returns false if the check has rejected the change.
+  private static boolean checkAlone(List<String> check, Change change) throws InterruptedException {
+    return hasCandidate(check)
+        ? checkCandidate(check, change)
+        : checkInPlace(check, List.of(change));
+  }
+
+  /// A new check may reject the file that was already there. If it rejects the version before that
+  /// too, the check itself is probably broken, and the file stays.
+  private static void tryOlderVersion(List<String> check, Change rejected)
+      throws InterruptedException {
+    Target target = rejected.target();
+    String reason = Objects.requireNonNull(target.failure()).message();
+    try {
+      Content older = target.olderVersion(rejected.content());
+      if (older != null && !checkAlone(check, new Change(target, older))) {
+        target.write(rejected.content());
+      }
+      target.reject(rejected.content(), NOT_PLACED, reason);
+    } catch (IOException failure) {
+      target.fail(NOT_PLACED, failure);
+    }
+  }
+
+  private static boolean checkCandidate(List<String> check, Change change)
       throws InterruptedException {
     Target target = change.target();
     CommandEnd end;
@@ -107,7 +130,7 @@ final class Installer {
       }
     } catch (IOException failure) {
       target.fail(NOT_PLACED, failure);
-      return;
+      return true;
     }
     if (end.isSuccess()) {
       accept(write(List.of(change)));
@@ -115,6 +138,7 @@ final class Installer {
       target.fail(NOT_PLACED, describe("check", target, end));
       attempt(target, NOT_PLACED, target::withdraw);
     }
+    return end.isSuccess();
   }
 
   /// Returns false if the check has rejected the changes.
@@ -142,20 +166,15 @@ final class Installer {
     return isAccepted;
   }
 
-  /// Runs the command that `targets` share.
+  /// Runs the command that `targets` share. The caller holds [#COMMANDS].
   static void load(List<Target> targets) throws InterruptedException {
     List<String> command = targets.getFirst().template().command();
-    COMMANDS.lockInterruptibly();
-    try {
-      if (targets.size() > 1 && Command.usesPaths(command)) {
-        for (Target target : targets) {
-          loadTogether(command, List.of(target));
-        }
-      } else {
-        loadTogether(command, targets);
+    if (targets.size() > 1 && Command.usesPaths(command)) {
+      for (Target target : targets) {
+        loadTogether(command, List.of(target));
       }
-    } finally {
-      COMMANDS.unlock();
+    } else {
+      loadTogether(command, targets);
     }
   }
 
@@ -169,13 +188,14 @@ final class Installer {
     List<Change> suspects =
         end instanceof CommandEnd.Exited ? tryLastGoodVersions(command, targets) : List.of();
     if (suspects.isEmpty()) {
-      targets.forEach(target -> target.fail(NOT_LOADED, describe("command", target, end)));
+      targets.forEach(target -> recordNotLoaded(target, describe("command", target, end)));
       return;
     }
     recordLoaded(targets);
     if (suspects.size() == 1) {
       Target rejected = suspects.getFirst().target();
-      rejected.fail(REJECTED_BY_COMMAND, describe("command", rejected, end));
+      rejected.reject(
+          suspects.getFirst().content(), REJECTED_BY_COMMAND, describe("command", rejected, end));
       return;
     }
     for (Change suspect : suspects) {
@@ -183,6 +203,19 @@ final class Installer {
       if (suspect.target().awaitsCommand()) {
         loadTogether(command, List.of(suspect.target()));
       }
+    }
+  }
+
+  /// A proxy that has stopped must not find content that it rejected while it was running.
+  private static void recordNotLoaded(Target target, String reason) {
+    try {
+      if (target.withdrawIfRejected()) {
+        target.fail(REJECTED_BY_COMMAND, reason + "; it has rejected this content before");
+      } else {
+        target.fail(NOT_LOADED, reason);
+      }
+    } catch (IOException failure) {
+      target.fail(NOT_LOADED, failure);
     }
   }
 

@@ -31,6 +31,7 @@ final class LiveTemplate implements AutoCloseable {
   private final Target target;
   private final TemplateSubscriptions subscriptions;
   private final RenderDebouncer debouncer;
+  private final EditBackoff edits = new EditBackoff();
   private final AtomicBoolean haveRowsChanged = new AtomicBoolean();
   private FileWatcher source;
   private long sourcePolledAt;
@@ -84,10 +85,24 @@ final class LiveTemplate implements AutoCloseable {
         debouncer.recordChange(now);
       }
     }
-    if (target.pollForEdit()) {
+    if (target.pollForEdit() && !edits.isWaiting()) {
+      scheduleRestoration(now);
+    }
+  }
+
+  private void scheduleRestoration(long now) {
+    Duration pause = edits.recordEdit(now);
+    debouncer.scheduleWithin(now, pause);
+    if (pause.isZero()) {
       status = status.pending();
       listener.edited(template);
-      debouncer.scheduleWithin(now, Duration.ZERO);
+    } else {
+      reportFailure(
+          Stage.FILE,
+          "another program keeps changing "
+              + template.target()
+              + "; stop it, or use another target",
+          pause);
     }
   }
 
@@ -120,6 +135,7 @@ final class LiveTemplate implements AutoCloseable {
   /// @param subscribes whether to watch the template's queries
   @Nullable Content render(long now, boolean subscribes) throws InterruptedException {
     debouncer.recordStart();
+    edits.recordRendering(now);
     source = new FileWatcher(List.of(template.source()));
     subscriptions.begin();
     try {
@@ -141,11 +157,20 @@ final class LiveTemplate implements AutoCloseable {
       if (Thread.interrupted()) {
         throw new InterruptedException(); // the failure was caused by the interrupt
       }
-      target.fail(Failure.Kind.NOT_PLACED, FailureReason.of(failure));
+      recordRenderingFailure(FailureReason.of(failure));
     } catch (RuntimeException bug) {
       recordBug(bug);
     }
     return null;
+  }
+
+  private void recordRenderingFailure(String reason) {
+    try {
+      target.restoreLastGood();
+      target.fail(Failure.Kind.NOT_PLACED, reason);
+    } catch (IOException failure) {
+      target.fail(Failure.Kind.NOT_PLACED, failure);
+    }
   }
 
   /// A bug must not affect other templates or the node that this template may run in.
@@ -172,20 +197,24 @@ final class LiveTemplate implements AutoCloseable {
     }
     isRenderingUnreported = false;
     if (target.takeNewFailure() && failure != null) {
-      Duration retryIn = scheduleRetry(now, failure.kind());
-      boolean isRepeated =
-          status.problem() instanceof TemplateStatus.Problem before
-              && before.reason().equals(failure.message());
-      status = status.failing(failure.message(), time, time.plus(retryIn));
       Stage stage = failure.kind() == Failure.Kind.NOT_PLACED ? Stage.FILE : Stage.COMMAND;
-      listener.failed(template, stage, failure.message(), isRepeated, retryIn);
+      reportFailure(stage, failure.message(), scheduleRetry(now, failure.kind()));
     } else if (failure == null && !target.awaitsCommand()) {
       debouncer.resetBackoff();
       lastFailure = null;
+      target.forgetRejection();
       status = hasChange() ? status.current(time).pending() : status.current(time);
     } else {
       status = status.pending();
     }
+  }
+
+  private void reportFailure(Stage stage, String reason, Duration retryIn) {
+    boolean isRepeated =
+        status.problem() instanceof TemplateStatus.Problem before && before.reason().equals(reason);
+    Instant time = Instant.now();
+    status = status.failing(reason, time, time.plus(retryIn));
+    listener.failed(template, stage, reason, isRepeated, retryIn);
   }
 
   private Duration scheduleRetry(long now, Failure.Kind kind) {

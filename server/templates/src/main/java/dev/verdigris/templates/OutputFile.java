@@ -75,7 +75,7 @@ final class OutputFile {
 
   /// Replaces the file or one of its [siblings][#sibling], with the file's owner and mode.
   void replace(Path destination, Content content) throws IOException {
-    createDirectory();
+    createDirectoryOf(destination);
     // The process ID keeps the name unique if another process writes the same file. A file left by
     // a killed process is removed by the next process with that ID, which in a container is always
     // 1.
@@ -83,8 +83,8 @@ final class OutputFile {
     AtomicFiles.replace(destination, temporary, content.bytes(), access());
   }
 
-  void createDirectory() throws IOException {
-    Path directory = Objects.requireNonNull(path().toAbsolutePath().getParent());
+  static void createDirectoryOf(Path file) throws IOException {
+    Path directory = Objects.requireNonNull(file.toAbsolutePath().getParent());
     if (!Files.isDirectory(directory)) {
       Files.createDirectories(directory);
     }

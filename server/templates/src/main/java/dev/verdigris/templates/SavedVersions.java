@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// |---|---|
 /// | `.NAME.accepted` | a copy of the content in place, once the check or the command has accepted it |
 /// | `.NAME.previous` | the last good version before the latest change |
+/// | `.NAME.rejected` | the content that was last rejected, until the template is current again |
 /// | `.NAME.state` | empty from a change until the command succeeds; then a hash of check and command |
 ///
 /// Without a check and a command, every version is good, and only `.NAME.previous` is kept. A pipe or
@@ -25,6 +26,8 @@ import org.jspecify.annotations.Nullable;
 final class SavedVersions {
   static final String PREVIOUS = "previous";
   private static final String ACCEPTED = "accepted";
+  private static final String OBSOLETE = "obsolete";
+  private static final String REJECTED = "rejected";
   private static final String STATE = "state";
 
   private final OutputFile output;
@@ -58,45 +61,89 @@ final class SavedVersions {
         && !Files.exists(output.sibling(ACCEPTED));
   }
 
+  /// Returns whether the output file differs from the accepted version.
+  boolean isDisplaced() throws IOException {
+    Content accepted = read(ACCEPTED);
+    return accepted != null && !output.holds(accepted.digest());
+  }
+
+  /// Records that the check and the command must run for `content`, which the output file already has.
+  ///
+  /// @return whether that is the last good version, so that the previous one is older
+  boolean beginRerun(Content content) throws IOException {
+    if (output.isStream()) {
+      return false;
+    }
+    if (hasCheck && !Files.exists(output.sibling(STATE))) {
+      recordAccepted(content); // a file that was there before counts as good
+    }
+    markPending();
+    if (content.digest().matches(output.sibling(ACCEPTED))) {
+      return true;
+    }
+    retireAccepted();
+    return false;
+  }
+
   /// Saves the last good version, and records that the command must run. Precedes every change of
   /// the output file.
-  ///
-  /// @param isReplacing false if the output file already has the new content
-  void beginChange(boolean isReplacing) throws IOException {
+  void beginChange() throws IOException {
     if (output.isStream()) {
       return;
     }
-    Path state = output.sibling(STATE);
-    Path accepted = output.sibling(ACCEPTED);
-    Path previous = output.sibling(PREVIOUS);
-    boolean hasState = Files.exists(state);
-    // Nothing is known about a file that was there before, so it counts as good. If only its
-    // command
-    // is about to run, an existing previous version is the better fallback.
-    if (!hasState
-        && !Files.exists(accepted)
-        && Files.exists(output.path())
-        && (isReplacing || hasCheck)) {
+    Path file = output.path();
+    // Nothing is known about a file that was there before, so it counts as good.
+    if (!Files.exists(output.sibling(STATE))
+        && !Files.exists(output.sibling(ACCEPTED))
+        && Files.exists(file)) {
       Files.copy(
-          output.path(),
-          previous,
+          file,
+          output.sibling(PREVIOUS),
           StandardCopyOption.REPLACE_EXISTING,
           StandardCopyOption.COPY_ATTRIBUTES);
     }
+    markPending();
+    retireAccepted();
+  }
+
+  private void markPending() throws IOException {
+    Path state = output.sibling(STATE);
     if (!isJudged) {
       deleteState();
-    } else if (!hasState || Files.size(state) > 0) {
+    } else if (!Files.exists(state) || Files.size(state) > 0) {
       writeState(new byte[0]);
     }
+  }
+
+  private void retireAccepted() throws IOException {
+    Path accepted = output.sibling(ACCEPTED);
     if (Files.exists(accepted)) {
-      Files.move(accepted, previous, StandardCopyOption.REPLACE_EXISTING);
+      Path previous = output.sibling(PREVIOUS);
+      if (Files.exists(previous)) {
+        Files.move(previous, output.sibling(OBSOLETE), StandardCopyOption.REPLACE_EXISTING);
+      }
+      Files.move(accepted, previous);
+    }
+  }
+
+  /// Deletes the version that [#beginChange] has displaced. Freeing its blocks can take milliseconds,
+  /// so this follows the write.
+  void deleteObsolete() throws IOException {
+    if (!output.isStream()) {
+      Files.deleteIfExists(output.sibling(OBSOLETE));
     }
   }
 
   /// Returns the version to fall back to during a change, or null if there is none.
   @Nullable Content lastGood() throws IOException {
+    return read(PREVIOUS);
+  }
+
+  private @Nullable Content read(String suffix) throws IOException {
     try {
-      return new Content(Files.readAllBytes(output.sibling(PREVIOUS)));
+      return isJudged && !output.isStream()
+          ? new Content(Files.readAllBytes(output.sibling(suffix)))
+          : null;
     } catch (NoSuchFileException _) {
       return null;
     }
@@ -106,6 +153,23 @@ final class SavedVersions {
   void recordAccepted(Content content) throws IOException {
     if (isJudged && !output.isStream() && !content.digest().matches(output.sibling(ACCEPTED))) {
       output.replace(output.sibling(ACCEPTED), content);
+    }
+  }
+
+  /// Keeps a copy of content that the check or the command has rejected.
+  void recordRejected(Content content) throws IOException {
+    if (!output.isStream() && !isRejected(content.digest())) {
+      output.replace(output.sibling(REJECTED), content);
+    }
+  }
+
+  boolean isRejected(Digest content) throws IOException {
+    return content.matches(output.sibling(REJECTED));
+  }
+
+  void deleteRejected() throws IOException {
+    if (!output.isStream()) {
+      Files.deleteIfExists(output.sibling(REJECTED));
     }
   }
 
@@ -124,8 +188,8 @@ final class SavedVersions {
   /// Needs no `fsync`, because an incomplete state only makes the command run again. The file is
   /// re-created, because another user may own it.
   private void writeState(byte[] bytes) throws IOException {
-    output.createDirectory();
     Path state = output.sibling(STATE);
+    OutputFile.createDirectoryOf(state);
     Files.deleteIfExists(state);
     Files.write(state, bytes, StandardOpenOption.CREATE_NEW);
   }

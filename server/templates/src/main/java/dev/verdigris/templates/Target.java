@@ -38,7 +38,13 @@ final class Target {
 
   private @Nullable Map<String, Object> verifiedStamp;
   private boolean awaitsCommand;
+
+  /// Whether the command had succeeded for the content before the latest change.
   private boolean wasApplied;
+
+  /// Whether the latest change only repeats the check and the command for the last good version.
+  private boolean isRerun;
+
   private boolean isWritten;
   private @Nullable Failure contentFailure;
   private @Nullable Failure commandFailure;
@@ -103,6 +109,17 @@ final class Target {
     }
   }
 
+  /// Undoes another program's change while there is no new content.
+  void restoreLastGood() throws IOException {
+    boolean isEdited = placed != null && !isIntact() && versions.lastGood() != null;
+    if (isEdited || versions.isDisplaced()) {
+      versions.beginChange();
+      wasApplied = false;
+      isRerun = false;
+      withdraw();
+    }
+  }
+
   /// Starts a change to `content`, unless that is already in place and needs no check.
   ///
   /// @return whether the caller must continue with [#write], and then [#accept] or [#withdraw]
@@ -119,8 +136,13 @@ final class Target {
     if (isInPlace && wanted.equals(placed) && (awaitsCommand || output.isStream())) {
       return false;
     }
-    wasApplied = placed != null && isIntact() && versions.isApplied(placed);
-    versions.beginChange(!isInPlace);
+    // Only a check can lead to a withdrawal, and reading the files would delay the write.
+    wasApplied =
+        !template.check().isEmpty() && placed != null && isIntact() && versions.isApplied(placed);
+    isRerun = isInPlace && versions.beginRerun(content);
+    if (!isInPlace) {
+      versions.beginChange();
+    }
     awaitsCommand = false;
     isWritten = !isInPlace;
     return true;
@@ -132,6 +154,7 @@ final class Target {
     }
     placed = content.digest();
     verifiedStamp = null;
+    versions.deleteObsolete();
   }
 
   /// Writes `content` beside the file, for a check. The caller deletes it.
@@ -144,6 +167,9 @@ final class Target {
   /// Keeps the written content, which has passed the check if there is one.
   void accept(Content content) throws IOException {
     if (!template.check().isEmpty()) {
+      if (!isIntact()) { // the check may have judged other content
+        throw new IOException("another program changed the file while its check ran");
+      }
       versions.recordAccepted(content);
     }
     awaitsCommand = !template.command().isEmpty();
@@ -155,6 +181,9 @@ final class Target {
 
   /// Returns to the last good version after a check, or removes the file if there is none.
   void withdraw() throws IOException {
+    if (isRerun) {
+      return;
+    }
     if (output.isStream()) {
       placed = null;
       return;
@@ -173,10 +202,46 @@ final class Target {
     }
   }
 
+  /// Returns the version before the last good one, if a check has just rejected that one itself.
+  @Nullable Content olderVersion(Content rejected) throws IOException {
+    Content older = isRerun ? versions.lastGood() : null;
+    return older == null || older.digest().equals(rejected.digest()) ? null : older;
+  }
+
+  /// Records that the check or the command has rejected `content`.
+  void reject(Content content, Failure.Kind kind, String message) {
+    fail(kind, message);
+    try {
+      versions.recordRejected(content);
+    } catch (IOException _) {
+      // The rejection matters more to the operator, and its retry tries to save the copy again.
+    }
+  }
+
+  /// Returns to the last good version if the command has rejected the content in place before.
+  ///
+  /// @return whether it did
+  boolean withdrawIfRejected() throws IOException {
+    Content good = placed != null && versions.isRejected(placed) ? fallback() : null;
+    if (good != null) {
+      write(good);
+    }
+    return good != null;
+  }
+
+  /// Deletes the copy of rejected content once the target is current.
+  void forgetRejection() {
+    try {
+      versions.deleteRejected();
+    } catch (IOException _) {
+      // A copy that is left over only delays that content while the command fails.
+    }
+  }
+
   /// Returns the version with which the command can be tried after it has failed. There is none if a
   /// check has accepted the content in place.
   @Nullable Content fallback() throws IOException {
-    Content good = template.check().isEmpty() && !output.isStream() ? versions.lastGood() : null;
+    Content good = template.check().isEmpty() ? versions.lastGood() : null;
     return good == null || good.digest().equals(placed) ? null : good;
   }
 

@@ -19,6 +19,9 @@ import java.util.function.LongSupplier;
 /// A file is written as soon as it is rendered. Only the command waits for its minimum interval.
 /// Confined to one thread, except for [#status].
 public final class TemplateGroup implements AutoCloseable {
+  /// The interval at which a group checks whether the command of another has ended.
+  private static final Duration BUSY_POLL_INTERVAL = Duration.ofMillis(20);
+
   private final List<LiveTemplate> members;
   private final Duration commandInterval;
   private final LongSupplier clock;
@@ -126,11 +129,11 @@ public final class TemplateGroup implements AutoCloseable {
         || (member.target().failure() != null && due.target().failure() != null);
   }
 
-  private void update(List<LiveTemplate> due, boolean subscribes) throws InterruptedException {
+  private void update(List<LiveTemplate> due, boolean isLive) throws InterruptedException {
     Set<LiveTemplate> affected = new LinkedHashSet<>(due);
     // Content that is probably bad is not left in place while another group's command runs either.
     boolean isOnTrial = due.stream().anyMatch(LiveTemplate::isRejectedByCommand);
-    List<Change> changes = render(due, subscribes);
+    List<Change> changes = render(due, isLive);
     if (isOnTrial) {
       Installer.COMMANDS.lockInterruptibly();
     }
@@ -138,7 +141,7 @@ public final class TemplateGroup implements AutoCloseable {
       Installer.place(changes);
       isCommandWanted |= due.stream().anyMatch(member -> member.target().awaitsCommand());
       if (isCommandWanted && commandAllowedAt - clock.getAsLong() <= 0) {
-        runCommand(affected);
+        runCommand(affected, isLive);
       }
     } catch (RuntimeException bug) {
       affected.forEach(member -> member.recordBug(bug));
@@ -154,11 +157,10 @@ public final class TemplateGroup implements AutoCloseable {
     affected.forEach(member -> member.conclude(now));
   }
 
-  private List<Change> render(List<LiveTemplate> due, boolean subscribes)
-      throws InterruptedException {
+  private List<Change> render(List<LiveTemplate> due, boolean isLive) throws InterruptedException {
     var changes = new ArrayList<Change>();
     for (LiveTemplate member : due) {
-      Content content = member.render(clock.getAsLong(), subscribes);
+      Content content = member.render(clock.getAsLong(), isLive);
       if (content != null) {
         member.markPending();
         changes.add(new Change(member.target(), content));
@@ -167,16 +169,29 @@ public final class TemplateGroup implements AutoCloseable {
     return changes;
   }
 
+  /// A live group does not wait for the command of another, so that it can go on writing its files.
+  ///
   /// @param affected receives the templates for which the command runs
-  private void runCommand(Set<LiveTemplate> affected) throws InterruptedException {
-    isCommandWanted = false;
+  private void runCommand(Set<LiveTemplate> affected, boolean isLive) throws InterruptedException {
     List<LiveTemplate> waiting =
         members.stream().filter(member -> member.target().awaitsCommand()).toList();
     if (waiting.isEmpty()) {
+      isCommandWanted = false;
       return;
     }
-    affected.addAll(waiting);
-    Installer.load(waiting.stream().map(LiveTemplate::target).toList());
+    if (!isLive) {
+      Installer.COMMANDS.lockInterruptibly();
+    } else if (!Installer.COMMANDS.tryLock()) {
+      commandAllowedAt = clock.getAsLong() + BUSY_POLL_INTERVAL.toNanos();
+      return;
+    }
+    try {
+      isCommandWanted = false;
+      affected.addAll(waiting);
+      Installer.load(waiting.stream().map(LiveTemplate::target).toList());
+    } finally {
+      Installer.COMMANDS.unlock();
+    }
     commandAllowedAt = clock.getAsLong() + commandInterval.toNanos();
   }
 

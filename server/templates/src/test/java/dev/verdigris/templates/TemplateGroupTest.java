@@ -39,6 +39,7 @@ class TemplateGroupTest {
 
   @TempDir private Path directory;
   private Check check = Check.NONE;
+  private String validate = VALIDATE;
   private String reload = RELOAD;
   private TemplateGroup group;
   private long now;
@@ -63,7 +64,7 @@ class TemplateGroupTest {
     List<String> words =
         switch (check) {
           case NONE -> List.of();
-          case IN_PLACE -> shell(VALIDATE);
+          case IN_PLACE -> shell(validate);
           case CANDIDATE -> shell("! grep bad {candidate} >&2");
         };
     return new Template(
@@ -234,6 +235,102 @@ class TemplateGroupTest {
     assertThat(file("a.conf")).hasContent("a1");
   }
 
+  @ParameterizedTest
+  @EnumSource
+  void editedFileIsRestoredWhileRenderingFails(Check kind) throws Exception {
+    check = kind;
+    start("a");
+    change("a", "<% for");
+
+    Files.writeString(file("a.conf"), "foreign");
+    Files.writeString(file("loaded"), "foreign");
+    pass(INTERVAL);
+    assertThat(file("loaded")).hasContent("a1");
+
+    Files.delete(file("a.conf"));
+    start("a");
+    assertThat(file("a.conf")).hasContent("a1");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void rejectedContentDoesNotReturnWhileTheProxyIsStopped(Check kind) throws Exception {
+    check = kind;
+    start("a");
+    change("a", "bad");
+    pass(INTERVAL);
+
+    Files.createFile(file("stopped"));
+    start("a");
+    passLongestBackoff();
+    assertThat(file("a.conf")).hasContent("a1");
+    assertThat(file(".a.conf.rejected")).hasContent("bad");
+
+    change("a", "a2");
+    pass(INTERVAL);
+    assertThat(file("a.conf")).hasContent("a2");
+
+    Files.delete(file("stopped"));
+    passLongestBackoff();
+    assertThat(file(".a.conf.rejected")).doesNotExist();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void rejectedFileOfEarlierReleaseIsReplacedByItsPreviousVersion(Check kind) throws Exception {
+    check = kind;
+    edit("a", "bad");
+    Files.writeString(file("a.conf"), "bad");
+    Files.writeString(file(".a.conf.previous"), "a1");
+
+    start("a");
+    passLongestBackoff();
+
+    assertThat(file("a.conf")).hasContent("a1");
+    assertThat(file(".a.conf.previous")).hasContent("a1");
+  }
+
+  @Test
+  void contentIsNotAcceptedIfItWasReplacedDuringItsCheck() throws Exception {
+    check = Check.IN_PLACE;
+    validate = "test ! -e other || mv other a.conf; " + VALIDATE;
+    start("a");
+
+    Files.writeString(file("other"), "a1");
+    change("a", "bad");
+    passLongestBackoff();
+
+    assertThat(file("a.conf")).hasContent("a1");
+  }
+
+  @Test
+  void addedCheckWithdrawsWhatTheCommandFailedToReject() throws Exception {
+    reload = "true";
+    start("a");
+    change("a", "bad");
+    pass(INTERVAL);
+
+    check = Check.IN_PLACE;
+    start("a");
+
+    assertThat(file("a.conf")).hasContent("a1");
+    assertThat(problem()).endsWith(": bad");
+  }
+
+  @Test
+  void checkThatRejectsEverythingLeavesTheFileAsItWas() throws Exception {
+    start("a");
+    change("a", "a2");
+    pass(INTERVAL);
+    Files.writeString(file("other.conf"), "bad");
+
+    check = Check.IN_PLACE;
+    start("a");
+    assertThat(file("a.conf")).hasContent("a2");
+    change("a", "a3");
+    assertThat(file("a.conf")).hasContent("a2");
+  }
+
   @Test
   void intervalDelaysOnlyTheCommandAndAppliesTheLastChange() throws Exception {
     start("a");
@@ -291,17 +388,6 @@ class TemplateGroupTest {
   }
 
   @Test
-  void rejectedFileOfEarlierReleaseIsReplacedByItsPreviousVersion() throws Exception {
-    edit("a", "bad");
-    Files.writeString(file("a.conf"), "bad");
-    Files.writeString(file(".a.conf.previous"), "a1");
-
-    start("a");
-
-    assertThat(file("a.conf")).hasContent("a1");
-  }
-
-  @Test
   void filesThatAreValidOnlyTogetherAreRetriedTogether() throws Exception {
     reload = "test $(tr -d a <a.conf) = $(tr -d b <b.conf) && cat *.conf >loaded";
     start("a", "b");
@@ -340,6 +426,41 @@ class TemplateGroupTest {
 
     assertThat(problem()).contains("let it work on a copy");
     assertThat(runs()).isLessThan(16);
+  }
+
+  @Test
+  void secondWriterIsReportedAndDoesNotCauseEndlessReloads() throws Exception {
+    start("a");
+    for (int i = 0; i < 1200; i++) {
+      Files.writeString(file("a.conf"), "foreign " + i);
+      pass(LiveTemplate.POLL_INTERVAL);
+    }
+    assertThat(problem()).startsWith("another program keeps changing");
+    assertThat(runs()).isLessThan(20);
+
+    passLongestBackoff();
+    assertThat(file("loaded")).hasContent("a1");
+    assertThat(states()).containsExactly(CURRENT);
+  }
+
+  @Test
+  void hangingCommandDelaysTheCommandOfAnotherGroupButNotItsFile() throws Exception {
+    reload = "mkfifo go; read x <go";
+    Template hanging = template("b");
+    reload = RELOAD;
+
+    try (var other = new LiveTemplates(_ -> NO_NODE, new TemplateListener() {})) {
+      other.run(List.of(hanging));
+      await().until(() -> Files.exists(file("go")));
+      start("a");
+      change("a", "a2");
+      assertThat(file("a.conf")).hasContent("a2");
+      assertThat(runs()).isZero();
+      Files.writeString(file("go"), "\n");
+    }
+
+    pass(LiveTemplate.POLL_INTERVAL);
+    assertThat(file("loaded")).hasContent("a2b1");
   }
 
   @Test
