@@ -28,9 +28,12 @@ final class QueryChecks {
   private static final Pattern BUILT_IN_TABLE =
       Pattern.compile("no such table: (main\\.)?(verdigris|discovery)_");
 
+  /// A node has more functions than plain SQLite, so only a reload can judge them.
+  private static final String UNKNOWN_FUNCTION = "no such function";
+
   private QueryChecks() {}
 
-  /// @param warn receives a message for each query whose table or column is missing
+  /// @param warn receives a message for each query that cannot run with these tables
   /// @return a message for each query that cannot be parsed
   static List<String> check(Config config, Consumer<String> warn) {
     List<ConfiguredQuery> queries = ConfiguredQuery.of(config.get(DiscoveryConfig.class));
@@ -45,7 +48,8 @@ final class QueryChecks {
       stored.forEach(definition -> define(schema, definition));
       for (ConfiguredQuery query : queries) {
         query
-            .missingName(schema::prepareFirst)
+            .compileError(schema::prepareFirst)
+            .filter(message -> query.syntaxError().isEmpty() && !message.contains(UNKNOWN_FUNCTION))
             .filter(message -> !stored.isEmpty() || !BUILT_IN_TABLE.matcher(message).find())
             .ifPresent(warn);
       }

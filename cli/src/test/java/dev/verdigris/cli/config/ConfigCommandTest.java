@@ -87,8 +87,9 @@ class ConfigCommandTest {
   @ValueSource(strings = {"sql_services", "dns_zones"})
   void rejectsUnparsableQueryAndWarnsOfMissingNames(String table) throws IOException {
     assertThat(checkQuery(table, "SELECT id FROM m JOIN verdigris_hosts")).isZero();
-    assertThat(checkQuery(table, "SELECT id FROM m")).isZero();
     assertThat(cli.err()).doesNotContain("cannot run");
+    assertThat(checkQuery(table, "SELECT id FROM m")).isZero();
+    assertThat(cli.err()).contains("returns the columns [id], but it must return");
 
     assertThat(checkQuery(table, "SELECT idd FROM m")).isZero();
     assertThat(checkQuery(table, "SELECT id FROM mm")).isZero();

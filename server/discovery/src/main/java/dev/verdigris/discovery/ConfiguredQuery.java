@@ -1,6 +1,9 @@
 package dev.verdigris.discovery;
 
+import dev.verdigris.discovery.definition.InvalidDefinitionException;
+import dev.verdigris.discovery.definition.SqlInstanceParser;
 import dev.verdigris.discovery.dns.DnsConfig;
+import dev.verdigris.discovery.environment.ResultListener.InvalidResultException;
 import dev.verdigris.discovery.frontend.DiscoveryConfig;
 import dev.verdigris.sql.MalformedSqlException;
 import dev.verdigris.sql.parser.Sql;
@@ -12,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// The query of a SQL service or a SQL zone, as the configuration defines it.
@@ -59,22 +63,33 @@ public record ConfiguredQuery(Kind kind, String name, String sql) {
       var _ = Sql.parseSelect(sql);
       return Optional.empty();
     } catch (MalformedSqlException invalid) {
-      return Optional.of(describe() + " cannot be parsed: " + invalid.getMessage());
+      return Optional.of(
+          describe() + " cannot be parsed as a SELECT statement: " + invalid.getMessage());
     }
   }
 
-  /// Returns a message if the query specifies a table or a column that does not exist.
+  /// Returns a message if the query does not compile, has parameters or returns the wrong columns.
   ///
   /// @param compiler prepares a statement on a connection with the schema
-  public Optional<String> missingName(Function<String, @Nullable Statement> compiler) {
-    try (Statement _ = compiler.apply(sql)) {
+  public Optional<String> compileError(Function<String, @Nullable Statement> compiler) {
+    try (Statement statement = compiler.apply(sql)) {
+      if (statement == null || statement.parameterCount() > 0) {
+        return Optional.of(cannotRun("it must be a SELECT statement without parameters"));
+      }
+      List<String> columns =
+          IntStream.range(0, statement.columnCount()).mapToObj(statement::columnName).toList();
+      switch (kind) {
+        case SERVICES -> SqlInstanceParser.checkColumns(columns);
+        case ZONE -> DnsConfig.SqlZone.checkColumns(columns);
+      }
       return Optional.empty();
-    } catch (SqliteException failure) {
-      String reason = String.valueOf(failure.getMessage());
-      return reason.contains("no such table") || reason.contains("no such column")
-          ? Optional.of(describe() + " cannot run: " + reason)
-          : Optional.empty();
+    } catch (SqliteException | InvalidDefinitionException | InvalidResultException failure) {
+      return Optional.of(cannotRun(String.valueOf(failure.getMessage())));
     }
+  }
+
+  String cannotRun(String reason) {
+    return describe() + " cannot run: " + reason;
   }
 
   private String describe() {

@@ -157,7 +157,7 @@ final class DiscoveryComponent implements Component<DiscoveryConfig> {
             readAuthorities(config.checkCaFile()),
             bugs,
             shutdown);
-    this.queryGate = new QueryGate(node.store(), config);
+    this.queryGate = new QueryGate(node, config);
     this.keyRecovery =
         new KeyRecovery(node.store(), config.limits().deletedKeyRetention(), () -> audit);
     this.files = new DefinitionFiles(registry, node.problems(), node.scheduler());

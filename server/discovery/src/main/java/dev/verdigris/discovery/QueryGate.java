@@ -2,11 +2,15 @@ package dev.verdigris.discovery;
 
 import dev.verdigris.component.Component;
 import dev.verdigris.discovery.frontend.DiscoveryConfig;
+import dev.verdigris.discovery.runtime.QueryFollower;
+import dev.verdigris.live.SubscriptionRejectedException;
+import dev.verdigris.net.FailureReason;
 import dev.verdigris.node.lifecycle.ReloadFailedException;
+import dev.verdigris.node.runtime.NodeContext;
 import dev.verdigris.node.status.NodeProblem;
 import dev.verdigris.node.status.ProblemCode;
+import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.Deadline;
-import dev.verdigris.store.QueryExecutor;
 import dev.verdigris.store.StoreException;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -17,8 +21,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/// Keeps a reload from replacing a query by one that cannot run. A changed query that lacks a table or
-/// a column waits, because these may still arrive with a schema file or by replication.
+/// Keeps a reload from replacing a query by one that cannot run. Such a query waits, because a
+/// missing table or column may still arrive with a schema file or by replication.
 ///
 /// The caller serializes [#admit] and [#poll]. The other methods are thread-safe.
 final class QueryGate {
@@ -29,13 +33,13 @@ final class QueryGate {
   private static final Duration COMPILE_WAIT_MAX = Duration.ofSeconds(5);
   private static final String KEPT = "; meanwhile, the previous query stays in use";
 
-  private final QueryExecutor store;
+  private final NodeContext node;
   private volatile DiscoveryConfig wanted;
   private DiscoveryConfig effective;
   private volatile Map<ConfiguredQuery, NodeProblem> waiting = Map.of();
 
-  QueryGate(QueryExecutor store, DiscoveryConfig initial) {
-    this.store = store;
+  QueryGate(NodeContext node, DiscoveryConfig initial) {
+    this.node = node;
     this.wanted = initial;
     this.effective = initial;
   }
@@ -90,10 +94,17 @@ final class QueryGate {
 
   private Optional<String> obstacle(ConfiguredQuery query) {
     try {
-      return store.query(
-          Deadline.after(COMPILE_WAIT_MAX), session -> query.missingName(session::prepareFirst));
-    } catch (StoreException busy) {
-      return Optional.of("the query " + query.name() + " cannot be checked: " + busy.getMessage());
+      Optional<String> error =
+          node.store()
+              .query(
+                  Deadline.after(COMPILE_WAIT_MAX),
+                  session -> query.compileError(session::prepareFirst));
+      if (error.isEmpty()) {
+        QueryFollower.requireLive(node.liveQueries(), query.sql());
+      }
+      return error;
+    } catch (SubscriptionRejectedException | SqliteException | StoreException failure) {
+      return Optional.of(query.cannotRun(FailureReason.of(failure)));
     }
   }
 

@@ -214,14 +214,11 @@ class SqlServicesTest {
     a.execute("INSERT INTO machines (id, app) VALUES ('m1', 'shop')");
     a.expect("shop", "a/m1=passing", "a/shop=passing");
 
-    a.sqlServices = Map.of("machines", "SELECT app AS service FROM machines");
+    a.sqlServices = Map.of("machines", ALL + " WHERE json(app)");
     a.reload();
 
     eventually(() -> assertThat(isComplete("shop")).isFalse());
-    assertThat(problems())
-        .singleElement()
-        .asString()
-        .contains("machines", "must return service, id");
+    assertThat(problems()).singleElement().asString().contains("machines", "malformed JSON");
     assertThat(isComplete("unknown")).isFalse();
     assertThat(a.catalog().isComplete(Topic.Listing.SERVICES)).isFalse();
     assertThat(a.catalog().incompleteReason()).isEqualTo(Catalog.NO_RESULT);
@@ -244,6 +241,31 @@ class SqlServicesTest {
 
     a.execute("INSERT INTO machines (id, app) VALUES ('m1', 'shop')");
     a.expect("shop", "a/m1=passing");
+  }
+
+  @Test
+  void changedQueryThatCannotRunLeavesThePreviousOneInUse() throws Exception {
+    a.start().execute("INSERT INTO machines (id, app) VALUES ('m1', 'shop')");
+    Map<String, String> faults =
+        Map.of(
+            ALL.replace("AS service", "AS srevice"),
+            "must return service, id",
+            ALL + " WHERE unknown(app)",
+            "no such function",
+            ALL + " JOIN machines other",
+            "ambiguous column name",
+            ALL + " WHERE random()",
+            "random",
+            ALL + " WHERE app = ?",
+            "without parameters");
+
+    for (var fault : faults.entrySet()) {
+      a.sqlServices = Map.of("machines", fault.getKey());
+      a.reload();
+
+      assertThat(problems()).singleElement().asString().contains(fault.getValue(), "stays in use");
+      a.expect("shop", "a/m1=passing");
+    }
   }
 
   @Test

@@ -46,7 +46,15 @@ public final class SqlInstanceParser {
   public SqlInstanceParser(String query, List<String> columnNames)
       throws InvalidDefinitionException {
     this.query = query;
-    columns =
+    this.columns = checkColumns(columnNames);
+  }
+
+  /// Returns the standard names of a query's columns.
+  ///
+  /// @throws InvalidDefinitionException if a column is missing, unknown or repeated
+  public static List<String> checkColumns(List<String> columnNames)
+      throws InvalidDefinitionException {
+    List<String> columns =
         columnNames.stream()
             .map(name -> name.toLowerCase(Locale.ROOT))
             .map(name -> name.equals("host") ? "node" : name)
@@ -60,6 +68,7 @@ public final class SqlInstanceParser {
               + ", but it must return service, id, node, address and port, and may return tags,"
               + " meta, weight and status; rename them with AS");
     }
+    return columns;
   }
 
   /// @param row the values as text, in column order

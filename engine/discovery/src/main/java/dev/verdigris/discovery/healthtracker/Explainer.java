@@ -89,6 +89,9 @@ record Explainer(
     String reason =
         statusReason(
             instance, instance.reportedChecks(), directory.ownerOf(instance.node().name()));
+    if (instance.isDrained()) {
+      reason += "; it has weight 0, so address lookups and xDS prefer all other instances";
+    }
     return rank == Ranking.Rank.FAIL_OPEN ? "its service fails open, although " + reason : reason;
   }
 

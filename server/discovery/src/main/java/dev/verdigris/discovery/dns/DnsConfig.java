@@ -32,6 +32,12 @@ public record DnsConfig(
     public SqlZone(String name, String query, int ttlSeconds) {
       this(name, query, ttlSeconds, true);
     }
+
+    /// @throws dev.verdigris.discovery.environment.ResultListener.InvalidResultException if a zone's
+    ///     query must not return these columns
+    public static void checkColumns(List<String> columns) {
+      SqlZoneRecords.checkColumns(columns);
+    }
   }
 
   public DnsConfig {

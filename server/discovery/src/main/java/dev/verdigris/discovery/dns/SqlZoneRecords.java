@@ -41,19 +41,27 @@ final class SqlZoneRecords {
   /// @param columns the column names of the query
   /// @throws InvalidResultException if they are wrong
   SqlZoneRecords(Name origin, List<String> columns) {
-    List<String> names = columns.stream().map(name -> name.toLowerCase(Locale.ROOT)).toList();
+    List<String> names = checkColumns(columns);
     this.origin = origin;
     this.nameColumn = names.indexOf("name");
     this.valueColumn = names.indexOf("value");
     this.typeColumn = names.indexOf("type");
     this.nodeColumn = names.indexOf("node");
-    if (nameColumn < 0 || valueColumn < 0 || !COLUMNS.containsAll(names)) {
+  }
+
+  /// Returns the column names in lowercase.
+  ///
+  /// @throws InvalidResultException if they are wrong
+  static List<String> checkColumns(List<String> columns) {
+    List<String> names = columns.stream().map(name -> name.toLowerCase(Locale.ROOT)).toList();
+    if (!names.contains("name") || !names.contains("value") || !COLUMNS.containsAll(names)) {
       throw new InvalidResultException(
           "the query returns the columns "
               + columns
               + ", but it must return name and value, and may return type and node; rename them"
               + " with AS");
     }
+    return names;
   }
 
   /// @param row the values as text, in column order

@@ -54,6 +54,20 @@ public final class QueryFollower implements CatalogStore.Follower {
     return follower;
   }
 
+  /// Subscribes and unsubscribes at once, to find out whether a query can be followed.
+  ///
+  /// @throws dev.verdigris.live.SubscriptionRejectedException if it cannot be a live query
+  public static void requireLive(LiveQueries liveQueries, String sql) {
+    open(liveQueries, sql).events().close();
+  }
+
+  private static Subscription open(LiveQueries liveQueries, String sql) {
+    return liveQueries.subscribe(
+        sql,
+        statement -> new ParameterExpander(statement).text(),
+        new Start.InBatches(new Start.Rows()));
+  }
+
   @Override
   public void close() {
     isClosed = true;
@@ -94,11 +108,7 @@ public final class QueryFollower implements CatalogStore.Follower {
     hasResult = false;
     rows = new ArrayList<>();
     var wakeUps = new Semaphore(0);
-    Subscription subscription =
-        liveQueries.subscribe(
-            sql,
-            statement -> new ParameterExpander(statement).text(),
-            new Start.InBatches(new Start.Rows()));
+    Subscription subscription = open(liveQueries, sql);
     try (EventStream events = subscription.events()) {
       // A result that an earlier run has stored may lack the changes since then.
       var _ = liveQueries.awaitCurrent(subscription.id(), () -> isClosed);
