@@ -1,8 +1,9 @@
 """Whatever the table of docs/guides/routing.md holds, its templates give a valid configuration."""
 
+import json
 import random
-import shlex
 import shutil
+from functools import partial
 from pathlib import Path
 
 import pytest
@@ -57,6 +58,11 @@ def odd_row(draw: random.Random) -> tuple[str, str, str]:
     return value(name), value(draw.choice(ADDRESSES)), value("9001")
 
 
+def settled_status(node: PlainNode) -> dict[str, str] | None:
+    (status,) = json.loads(node.run("template", "status"))
+    return status if status["state"] in ("current", "failing") else None
+
+
 @pytest.mark.usefixtures("network_namespace")
 @pytest.mark.parametrize("proxy", PROXIES)
 @pytest.mark.parametrize("seed", [1, *(pytest.param(n, marks=pytest.mark.slow) for n in (2, 3, 4))])
@@ -79,13 +85,17 @@ def test_bad_rows_cost_only_their_own_apps(tmp_path: Path, proxy: str, seed: int
 
         shutil.copy(EXAMPLE / main_file, node.directory)
         command = [f"/usr/sbin/{proxy}", *arguments.split()]
-        check = shlex.join([*command, check_option])
-        result = node.try_run(
-            "template", "--once", "--check", check, f"{EXAMPLE / source}:{target}"
+        file = node.directory / target
+        check = [*command, check_option]
+        node.configure(
+            f'[[templates]]\nsource = "{EXAMPLE / source}"\ntarget = "{file}"\n'
+            f"check = {json.dumps(['env', '-C', str(node.directory), *check])}"
         )
-        assert result.returncode == 0, result.stderr
-        assert "[warn]" not in result.stderr
-        assert "[fd00:0:0:0:0:0:0:6]:80" in (node.directory / target).read_text()
+        node.run("reload")
+        status = await_true("the check", partial(settled_status, node))
+        assert status["state"] == "current", status["problem"]
+        assert "[warn]" not in node.log.read_text()
+        assert "[fd00:0:0:0:0:0:0:6]:80" in file.read_text()
 
         def get(app: str) -> str:
             response = request(8000, "GET", "/", headers={"Host": f"{app}.example.com"})
