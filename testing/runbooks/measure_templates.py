@@ -1,9 +1,10 @@
 """Measures the time from a write to the template's file. Usage: measure_templates.py LAUNCHER...
 
-The nodes run side by side and take turns, so that noise affects all alike. Each template has a
-command. Changes follow each other faster than its default minimum interval.
+The nodes run side by side and take turns in random order, so that noise affects all alike.
+Each template has a command. Changes follow each other faster than its default minimum interval.
 """
 
+import random
 import statistics
 import sys
 import time
@@ -43,9 +44,11 @@ def main(*launchers: str) -> None:
             node.start()
             node.execute(*(f"INSERT INTO routes VALUES ({row}, 80)" for row in range(100)))
             nodes.append(node)
-        ports = range(1000, 1000 + WARM_UP_CHANGES + CHANGES)
-        rounds = [[change_millis(node, port) for node in nodes] for port in ports]
-    series = list(zip(*rounds[WARM_UP_CHANGES:], strict=True))
+        times: dict[PlainNode, list[float]] = {node: [] for node in nodes}
+        for port in range(1000, 1000 + WARM_UP_CHANGES + CHANGES):
+            for node in random.sample(nodes, len(nodes)):
+                times[node].append(change_millis(node, port))
+    series = [times[node][WARM_UP_CHANGES:] for node in nodes]
     for launcher, millis in zip(launchers, series, strict=True):
         median = statistics.median(millis)
         p90 = statistics.quantiles(millis, n=10)[-1]
