@@ -36,7 +36,7 @@ class BugDetectionTest {
         bug("a chunk counts as a whole version", Bugs.CHUNK_TREATED_AS_COMPLETE, WRONG_ROWS),
         bug("the lower column version wins", Bugs.BROKEN_MERGE_RULE, WRONG_ROWS),
         bug("deletions are ignored", Bugs.DELETIONS_IGNORED, WRONG_ROWS),
-        bug("write times are forgotten", Bugs.TIMESTAMPS_DISCARDED, "SETTLES|fails its check"),
+        bug("write times are forgotten", Bugs.TIMESTAMPS_DISCARDED, WRONG_ROWS + "|SETTLES"),
         bug("sync omits the last version", Bugs.LAST_VERSION_NOT_SERVED, "SETTLES"),
         bug("sync omits partial versions", Bugs.PARTS_NOT_SERVED, "SETTLES"),
         bug("sessions are never closed", Bugs.SESSION_NOT_CLOSED, "keeps \\d+ streams|SETTLES"),

@@ -98,6 +98,16 @@ public final class ClusterHealth {
     return complete;
   }
 
+  /// Returns whether a host has started on a copy of a disk.
+  public boolean hasForks() {
+    return cluster.observer.ledger.hasForks();
+  }
+
+  /// Counts the hosts that have reported `stale`, because they had missed a collection of tombstones.
+  public int staleHosts() {
+    return cluster.observer.staleHosts.size();
+  }
+
   /// Counts how often a node has suspected another.
   public long suspicions() {
     return cluster.observer.suspicions;

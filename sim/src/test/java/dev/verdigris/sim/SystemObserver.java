@@ -23,6 +23,7 @@ final class SystemObserver extends FullChecks {
   private static final int SEEDS_PER_ENCODED_RUN = 4;
 
   final Set<RareState> rareStates = EnumSet.noneOf(RareState.class);
+  final Set<Integer> staleHosts = new HashSet<>();
 
   private final SystemCluster.Listener listener;
   private final Map<Integer, Endpoint> endpoints = new HashMap<>();
@@ -68,10 +69,12 @@ final class SystemObserver extends FullChecks {
       snapshotHosts.add(host.index);
     } else if (effect instanceof Effect.CloseSync) {
       snapshotHosts.remove(host.index);
+    } else if (effect instanceof Effect.CompareKeys) {
+      staleHosts.add(host.index);
+      rareStates.add(RareState.KEYS_COMPARED);
     }
     reachIf(effect instanceof Effect.RepairRows, RareState.STRANDED_VERSION);
     reachIf(effect instanceof Effect.Reissue, RareState.VERSIONS_REISSUED);
-    reachIf(effect instanceof Effect.CompareKeys, RareState.KEYS_COMPARED);
     reachIf(
         effect instanceof Effect.Apply apply
             && apply.provisional() != null

@@ -21,7 +21,7 @@ final class Clients {
   final SystemCluster cluster;
   final Journal journal;
   final AcknowledgedWrites writes = new AcknowledgedWrites();
-  final DiscardedWrites discarded = new DiscardedWrites();
+  final DiscardedWrites discarded;
 
   /// The tables that every node has from its start. A token does not promise the others, whose definitions
   /// may come from another writer.
@@ -36,6 +36,7 @@ final class Clients {
   Clients(SystemCluster cluster, Journal journal) {
     this.cluster = cluster;
     this.journal = journal;
+    discarded = new DiscardedWrites(cluster.health());
   }
 
   TrackedTable track(TrackedTable table) {

@@ -1,5 +1,6 @@
 package dev.verdigris.sim.system;
 
+import dev.verdigris.sim.ClusterHealth;
 import dev.verdigris.sim.Endpoint;
 import java.util.List;
 import java.util.Objects;
@@ -22,11 +23,16 @@ final class DiscardedWrites {
       WHERE table_name GLOB '*people*' AND cause IN ('drop', 'delete', 'revived')\
       """;
 
+  private final ClusterHealth health;
   private final Set<String> lostInRebuilds = new TreeSet<>();
   private final Set<String> actions = new TreeSet<>();
   private final Set<String> missedDeletions = new TreeSet<>();
   private final Set<String> tablesWithRevivedRows = new TreeSet<>();
   private boolean mayHaveCollectedTombstones;
+
+  DiscardedWrites(ClusterHealth health) {
+    this.health = health;
+  }
 
   void poll(Endpoint node) {
     node.query(REBUILDS_QUERY)
@@ -51,6 +57,12 @@ final class DiscardedWrites {
 
   boolean mayHaveCollectedTombstones() {
     return mayHaveCollectedTombstones;
+  }
+
+  /// Returns whether a row can return although no client has written it since its deletion. That needs a fork, or
+  /// a stale node whose peer is stale too.
+  boolean mayReviveAnyRow() {
+    return health.hasForks() || health.staleHosts() > 1;
   }
 
   /// Returns whether a value of the migrated table is listed as lost to a drop or a rebuild.

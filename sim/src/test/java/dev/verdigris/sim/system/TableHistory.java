@@ -139,7 +139,7 @@ final class TableHistory {
     if (value != null && sources.isEmpty()) {
       return "which no client has written";
     }
-    if (discarded.hasMissedDeletion(name, key)
+    if ((discarded.hasMissedDeletion(name, key) && (value == null || discarded.mayReviveAnyRow() || hasWriteBesideDeletion(key)))
         || (value == null && discarded.hasAction(name, key))
         || (discarded.mayHaveCollectedTombstones() && hasConcurrentInserts(writes))) {
       return null;
@@ -151,6 +151,20 @@ final class TableHistory {
       }
     }
     return null;
+  }
+
+  /// Returns whether a row has a write that a deletion has not replaced, and that can therefore revive it.
+  private boolean hasWriteBesideDeletion(String key) {
+    for (List<CellWrite> writes : cellsByKey.getOrDefault(key, Map.of()).values()) {
+      for (CellWrite deletion : writes) {
+        if (deletion.value == null
+            && !deletion.isInsert
+            && writes.stream().anyMatch(each -> each.value != null && !deletion.replaced.get(each.write.id))) {
+          return true;
+        }
+      }
+    }
+    return false;
   }
 
   /// If a tombstone is collected, a concurrent insert of its key revives the row, with values of either insert.
