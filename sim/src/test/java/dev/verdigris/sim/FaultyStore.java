@@ -165,6 +165,7 @@ final class FaultyStore extends SqliteStore {
   public void replaceDisk(Image image) {
     super.replaceDisk(image);
     schemaChanged |= image.schemaChanged();
+    rejects = false; // which would keep the schema files from being applied
     hasRejected = true; // the image may contain parked versions
   }
 

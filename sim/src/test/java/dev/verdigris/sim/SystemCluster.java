@@ -189,7 +189,8 @@ public final class SystemCluster implements AutoCloseable {
 
   /// Runs `verdigris shutdown`.
   ///
-  /// @param onDecision receives whether the exit code is 0, as soon as the node has decided that
+  /// @param onDecision receives whether the exit code is 0, as soon as the node has decided that. A standalone
+  ///     node, which expects no peer, counts as exiting with 1
   /// @param onExit runs when the process has ended
   public void shutDown(Endpoint node, Consumer<Boolean> onDecision, Runnable onExit) {
     SimHost host = world.hosts.get(node.host());
@@ -206,7 +207,8 @@ public final class SystemCluster implements AutoCloseable {
           if (!ended.isSatisfied()) {
             reach(RareState.HANDOVER_FAILED);
           }
-          onDecision.accept(ended.isSatisfied());
+          boolean isStandalone = process.node().peers().isEmpty() && !process.node().isIsolated();
+          onDecision.accept(ended.isSatisfied() && !isStandalone);
           process.handle(new Input.Leave());
           process.later(
               LEAVE_TIME,

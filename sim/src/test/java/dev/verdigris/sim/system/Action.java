@@ -20,7 +20,7 @@ enum Action {
   READ_WITH_TOKENS(Feature.TOKENS, 12),
   WRITE_WITH_TOKENS(Feature.TOKENS, 8),
   WRITE_WITH_REPLICAS(Feature.REPLICAS, 8),
-  WRITE_LARGE_TRANSACTION(Feature.LARGE_TRANSACTIONS, 3),
+  WRITE_LARGE_TRANSACTION(Feature.LARGE_TRANSACTIONS, 6),
   WRITE_KV(Feature.KV, 10),
   SKIP_TIME(Feature.TOMBSTONE_COLLECTION, 5),
   /// A host is away for longer than the retention, while others write.

@@ -5,9 +5,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.random.RandomGenerator;
 
-/// Writes tables without constraints. They have few keys, so that hosts often write the same row.
+/// Writes tables without constraints. Hosts often write the same few keys. Other keys are inserted only once,
+/// which leaves no doubt about the order of their insert and their deletion.
 final class RoutingApplication {
   private static final int KEYS = 8;
+  private static final int FIRST_UNIQUE_KEY = 100;
   private static final int LOT_ROWS_MIN = 150;
   private static final int LOT_ROWS_MAX = 900;
 
@@ -20,6 +22,7 @@ final class RoutingApplication {
   private final TrackedTable tag;
   private final TrackedTable piece;
   private int lots;
+  private int uniqueKeys;
 
   RoutingApplication(Clients clients) {
     this.clients = clients;
@@ -49,22 +52,9 @@ final class RoutingApplication {
   }
 
   Clients.Result write(Endpoint node, boolean waitsForReplicas, RandomGenerator random) {
-    int key = random.nextInt(KEYS);
-    String value = "'" + clients.newValue() + "'";
-    boolean hasZones = service.columnsOn(node).contains("zone");
-    String column = Choices.anyOf(List.of("name", "note", hasZones ? "zone" : "note"), random);
-    String insert = "INTO service (id, name, note) VALUES (%d, %s, %2$s)".formatted(key, value);
-    String statement =
-        switch (random.nextInt(hasZones ? 12 : 11)) {
-          case 0, 1, 2 -> "INSERT " + insert + " ON CONFLICT DO UPDATE SET name = excluded.name";
-          case 3 -> "REPLACE " + insert;
-          case 4, 5 -> "UPDATE service SET %s = %s WHERE id = %d".formatted(column, value, key);
-          case 6 -> "UPDATE service SET %s = %s WHERE id >= %d".formatted(column, value, key);
-          case 7, 8 -> "DELETE FROM service WHERE id = " + key;
-          case 9 -> "INSERT OR IGNORE INTO tag VALUES ('h', 't%d')".formatted(key / 2);
-          case 10 -> "DELETE FROM tag WHERE tag = 't%d'".formatted(key / 2);
-          default -> "REPLACE INTO lease VALUES (%d, %s)".formatted(key, value);
-        };
+    boolean isUnique = random.nextInt(3) == 0;
+    int key = isUnique ? uniqueKey(node, random) : random.nextInt(KEYS);
+    String statement = isUnique ? onUniqueKey(key, node, random) : onSharedKey(key, node, random);
     TrackedTable table =
         statement.contains("lease") ? lease : statement.contains("service") ? service : tag;
     Rows before = table.read(node);
@@ -75,6 +65,41 @@ final class RoutingApplication {
       table.history().record(result.write(), before, table.read(node), replaced);
     }
     return result;
+  }
+
+  private String onSharedKey(int key, Endpoint node, RandomGenerator random) {
+    String value = "'" + clients.newValue() + "'";
+    boolean hasZones = service.columnsOn(node).contains("zone");
+    String column = Choices.anyOf(List.of("name", "note", hasZones ? "zone" : "note"), random);
+    String insert = "INTO service (id, name, note) VALUES (%d, %s, %2$s)".formatted(key, value);
+    return switch (random.nextInt(hasZones ? 12 : 11)) {
+      case 0, 1, 2 -> "INSERT " + insert + " ON CONFLICT DO UPDATE SET name = excluded.name";
+      case 3 -> "REPLACE " + insert;
+      case 4, 5 -> "UPDATE service SET %s = %s WHERE id = %d".formatted(column, value, key);
+      case 6 -> "UPDATE service SET %s = %s WHERE id BETWEEN %d AND %d".formatted(column, value, key, KEYS);
+      case 7, 8 -> "DELETE FROM service WHERE id = " + key;
+      case 9 -> "INSERT OR IGNORE INTO tag VALUES ('h', 't%d')".formatted(key / 2);
+      case 10 -> "DELETE FROM tag WHERE tag = 't%d'".formatted(key / 2);
+      default -> "REPLACE INTO lease VALUES (%d, %s)".formatted(key, value);
+    };
+  }
+
+  private String onUniqueKey(int key, Endpoint node, RandomGenerator random) {
+    String value = "'" + clients.newValue() + "'";
+    if (node.query("SELECT 1 FROM service WHERE id = " + key).isEmpty()) {
+      return "INSERT INTO service (id, name, note) VALUES (%d, %s, %2$s)".formatted(key, value);
+    }
+    return random.nextInt(3) == 0
+        ? "UPDATE service SET name = %s WHERE id = %d".formatted(value, key)
+        : "DELETE FROM service WHERE id = " + key;
+  }
+
+  /// Returns a new key, or one that the node has and that was inserted only once.
+  private int uniqueKey(Endpoint node, RandomGenerator random) {
+    List<String> existing = node.texts("SELECT id FROM service WHERE id >= " + FIRST_UNIQUE_KEY);
+    return existing.isEmpty() || random.nextBoolean()
+        ? FIRST_UNIQUE_KEY + uniqueKeys++
+        : Integer.parseInt(Choices.anyOf(existing, random));
   }
 
   /// Writes a row, whatever rows the node has.

@@ -328,6 +328,9 @@ final class SystemRun implements SystemCluster.Listener {
   }
 
   private void settleAndJudge(RandomGenerator random) {
+    if (plan.has(Feature.REPLACEMENT) && random.nextInt(3) == 0) {
+      operator.join(random); // It meets the state that the faults have caused.
+    }
     settlement.settle();
     clients.writes.onSettled(cluster.hosts());
     if (sequential != null) {

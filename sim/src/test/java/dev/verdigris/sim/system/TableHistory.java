@@ -141,7 +141,7 @@ final class TableHistory {
     }
     if ((discarded.hasMissedDeletion(name, key) && (value == null || discarded.mayReviveAnyRow() || hasWriteBesideDeletion(key)))
         || (value == null && discarded.hasAction(name, key))
-        || (discarded.mayHaveCollectedTombstones() && hasConcurrentInserts(writes))) {
+        || (value != null && discarded.mayHaveCollectedTombstones() && hasConcurrentInserts(writes))) {
       return null;
     }
     for (CellWrite each : writes.reversed()) {
