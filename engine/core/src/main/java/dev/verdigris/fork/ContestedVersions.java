@@ -18,7 +18,7 @@ public final class ContestedVersions {
   public static SortedMap<ActorId, RangeSet> of(ActorRecords records) {
     var contested = new TreeMap<ActorId, RangeSet>();
     for (ActorRecord record : records) {
-      RangeSet versions = EpochHistory.contested(record.epochs());
+      RangeSet versions = Epoch.contested(record.epochs());
       if (!versions.isEmpty()) {
         contested.put(record.actor(), versions);
       }

@@ -58,25 +58,9 @@ final class EpochHistory {
     return view.records().get(actor).epochs();
   }
 
-  /// Returns the versions that may denote more than one transaction.
-  ///
-  /// Within one database, each epoch starts above the end of all earlier ones. The versions of an
-  /// epoch that do not are contested. This also finds a copy that is older than the epochs kept.
+  /// See [Epoch#contested].
   RangeSet contested(ActorId actor) {
-    return contested(of(actor));
-  }
-
-  /// @param epochs those of one actor, in ID order
-  static RangeSet contested(List<Epoch> epochs) {
-    RangeSet contested = RangeSet.EMPTY;
-    long reached = 0;
-    for (Epoch epoch : epochs) {
-      if (epoch.first() <= reached) {
-        contested = contested.plus(epoch.first(), Math.min(epoch.last(), reached));
-      }
-      reached = Math.max(reached, epoch.last());
-    }
-    return contested;
+    return Epoch.contested(of(actor));
   }
 
   /// Returns the digests for peers that exchange whole states. It visits all actors.

@@ -185,10 +185,6 @@ final class ReissueScheduler {
   /// that of the greater actor, so a reissued change replaces its original on every node.
   private ActorId unusedActorAbove(ActorId forked) {
     long low = random.nextLong() ^ clock.now().ntp64();
-    long above = ~forked.high();
-    if (above == 0) {
-      return new ActorId(forked.high(), forked.low() + 1 + (low >>> Integer.SIZE));
-    }
-    return new ActorId(forked.high() + 1 + Long.remainderUnsigned(random.nextLong(), above), low);
+    return Reissuer.actorAbove(forked, new ActorId(random.nextLong(), low));
   }
 }

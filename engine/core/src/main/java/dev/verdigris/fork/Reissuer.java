@@ -33,6 +33,16 @@ public final class Reissuer {
     this.out = out;
   }
 
+  /// Derives an ID that is greater than `forked` from a random one.
+  public static ActorId actorAbove(ActorId forked, ActorId random) {
+    long above = ~forked.high();
+    if (above == 0) {
+      return new ActorId(forked.high(), forked.low() + 1 + (random.low() >>> Integer.SIZE));
+    }
+    return new ActorId(
+        forked.high() + 1 + Long.remainderUnsigned(random.high(), above), random.low());
+  }
+
   /// Adds the next changeset that the store has read.
   public void add(Changeset changeset) {
     if (!(changeset instanceof Changeset.Full chunk)) {

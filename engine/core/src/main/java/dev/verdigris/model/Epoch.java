@@ -1,5 +1,7 @@
 package dev.verdigris.model;
 
+import java.util.List;
+
 /// The versions that one run of an actor is known to have written.
 ///
 /// Each process that opens a database draws a new epoch ID. Two copies of a database therefore
@@ -46,5 +48,23 @@ public record Epoch(ActorId actor, long id, long first, long last) {
   public static long nextId(long previousId, Timestamp now, long random) {
     long seconds = Math.max(now.ntp64() >>> Integer.SIZE, (previousId >>> RANDOM_BITS) + 1);
     return Math.min(seconds, VALUE_MAX >>> RANDOM_BITS) << RANDOM_BITS | (random & RANDOM_MASK);
+  }
+
+  /// Returns the versions that may denote more than one transaction.
+  ///
+  /// Within one database, each epoch starts above the end of all earlier ones. The versions of an
+  /// epoch that do not are contested. This also finds a copy that is older than the epochs kept.
+  ///
+  /// @param epochs those of one actor, in ID order
+  public static RangeSet contested(List<Epoch> epochs) {
+    RangeSet contested = RangeSet.EMPTY;
+    long reached = 0;
+    for (Epoch epoch : epochs) {
+      if (epoch.first() <= reached) {
+        contested = contested.plus(epoch.first(), Math.min(epoch.last(), reached));
+      }
+      reached = Math.max(reached, epoch.last());
+    }
+    return contested;
   }
 }

@@ -147,9 +147,7 @@ public final class PeerSnapshot {
                             .plus(ProvisionalVersionsTable.load(sql))));
                 SortedMap<ActorId, ActorVersions> versionVector =
                     new VersionVectorTables(sql, new Sites(sql)).load();
-                versionVector.forEach(
-                    (actor, versions) ->
-                        SnapshotFile.copyMissingVersions(replica, sql, actor, versions));
+                versionVector.forEach(new VersionCopier(sql, replica)::copy);
                 new IdempotencyTable(replica.sql()).replaceWith(new IdempotencyTable(sql));
                 ClusterIdentity.load(replica.connection())
                     .plus(ClusterIdentity.load(connection).authorities())

@@ -20,7 +20,6 @@ import dev.verdigris.crr.types.HiddenSchemaStats;
 import dev.verdigris.crr.types.IncompatibleDatabaseException;
 import dev.verdigris.crr.types.SqlValues;
 import dev.verdigris.crr.verify.ContentReader;
-import dev.verdigris.crr.versions.ChangesReader;
 import dev.verdigris.crr.versions.EpochTable;
 import dev.verdigris.crr.versions.NewIdentity;
 import dev.verdigris.crr.versions.ShadowTransfer;
@@ -29,15 +28,11 @@ import dev.verdigris.crr.versions.ViewFunctions;
 import dev.verdigris.deletion.KeyComparison;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
-import dev.verdigris.model.Changeset;
-import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.SqlValue;
 import dev.verdigris.model.Timestamp;
-import dev.verdigris.model.VersionRange;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.EpochState;
 import dev.verdigris.protocol.GcHorizon;
-import dev.verdigris.protocol.Need;
 import dev.verdigris.store.ContentDigest;
 import dev.verdigris.store.ReplicaConfig;
 import dev.verdigris.store.connection.DatabaseFiles;
@@ -176,37 +171,14 @@ public final class SnapshotFile {
             replica.apply(
                 List.of(),
                 new EpochState(new EpochTable(sql, new Sites(sql)).load(), null).stored());
-            copyMissingVersions(
-                replica,
-                sql,
-                actor,
+            ActorVersions own =
                 new VersionVectorTables(sql, new Sites(sql))
                     .load()
-                    .getOrDefault(actor, ActorVersions.EMPTY));
+                    .getOrDefault(actor, ActorVersions.EMPTY);
+            new VersionCopier(sql, replica).copy(actor, own);
           }
           return true;
         });
-  }
-
-  /// Copies the versions of `actor` that another database has and `replica` lacks.
-  static void copyMissingVersions(
-      Replica replica, EngineSql from, ActorId actor, ActorVersions available) {
-    RangeSet missing =
-        available
-            .completeVersions()
-            .minus(
-                replica
-                    .versionVector()
-                    .getOrDefault(actor, ActorVersions.EMPTY)
-                    .completeVersions());
-    var reader = new ChangesReader(from);
-    for (RangeSet.Range range : missing.ranges()) {
-      for (long version = range.first(); version <= range.last(); version++) {
-        var changesets = new ArrayList<Changeset>();
-        reader.readAll(new Need.Whole(actor, VersionRange.of(version, version)), changesets::add);
-        replica.apply(changesets);
-      }
-    }
   }
 
   /// Prepares a copy for a new cluster: all rows become new rows, and the previous clocks, version

@@ -97,6 +97,47 @@ class PeerSnapshotTest {
   }
 
   @Test
+  void writesOfACloneSurviveASnapshotThatHasTheSameVersionNumbers() throws IOException {
+    Path clone = forkSender();
+    PeerSnapshot.create(database, snapshot, () -> false);
+
+    try (Replica joiner = PeerSnapshot.receive(snapshot, NEW_ACTOR, clock, () -> false);
+        Replica sender = open(database, SENDER)) {
+      PeerSnapshot.copyMissingState(joiner, clone);
+      Peers.sendMissing(joiner, sender);
+
+      assertThat(rows(joiner)).isEqualTo("1sender 2other 4original 5clone");
+      assertThat(rows(sender)).isEqualTo(rows(joiner));
+    }
+    assertConsistent(snapshot);
+  }
+
+  @Test
+  void writesOfACloneSurviveABackupThatHasTheSameVersionNumbers() throws IOException {
+    Path clone = forkSender();
+    SnapshotFile.copy(database, snapshot, () -> false);
+    SnapshotFile.removeActorId(snapshot, () -> false);
+
+    assertThat(SnapshotFile.resume(snapshot, SENDER, NEW_ACTOR, clone, clock)).isTrue();
+
+    try (Replica restored = open(snapshot, JOINER)) {
+      assertThat(rows(restored)).isEqualTo("1sender 2other 4original 5clone");
+    }
+    assertConsistent(snapshot);
+  }
+
+  /// Returns a copy of the sender's database. Both have then written one row under the same version number.
+  private Path forkSender() throws IOException {
+    Path clone = Files.copy(database, directory.resolve("clone.db"));
+    try (Replica original = open(database, SENDER);
+        Replica copy = open(clone, JOINER)) {
+      write(original, "INSERT INTO t VALUES (4, 'original')");
+      write(copy, "INSERT INTO t VALUES (5, 'clone')");
+    }
+    return clone;
+  }
+
+  @Test
   void versionsFromDuringTheDownloadAreCarriedOver() {
     PeerSnapshot.create(database, snapshot, () -> false);
     Path before = directory.resolve("before.db");
