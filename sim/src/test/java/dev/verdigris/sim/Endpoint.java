@@ -117,6 +117,11 @@ public final class Endpoint {
     return replica().deletedValues().keySet();
   }
 
+  /// Returns whether the node has stored transactions that it cannot show, as `doctor` reports.
+  public boolean hasParkedVersions() {
+    return replica().connection().query("SELECT 1 FROM __vg_parked").exist();
+  }
+
   /// Waits as a request with tokens does, and reports whether the node would then serve it.
   public void awaitTokens(List<Position> tokens, Duration timeout, Consumer<Boolean> onEnd) {
     long deadlineNanos = world.schedule.elapsedNanos() + timeout.toNanos();
@@ -136,7 +141,7 @@ public final class Endpoint {
   private void awaitNoParkedVersions(long deadlineNanos, Consumer<Boolean> onEnd) {
     if (!isOpen() || world.schedule.elapsedNanos() > deadlineNanos) {
       onEnd.accept(false);
-    } else if (replica().connection().query("SELECT 1 FROM __vg_parked").exist()) {
+    } else if (hasParkedVersions()) {
       world.schedule.after(PARKED_POLL_INTERVAL, () -> awaitNoParkedVersions(deadlineNanos, onEnd));
     } else {
       onEnd.accept(true);

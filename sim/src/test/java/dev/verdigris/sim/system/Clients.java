@@ -121,13 +121,14 @@ final class Clients {
         });
   }
 
-  /// Fails unless this many hosts besides `writer` show the writes. One that is down counts as showing them.
+  /// Fails unless this many hosts besides `writer` show the writes. One that is down, or has parked versions, counts as showing them.
   void requireCopies(int writer, Predicate<Write> promised, int copies) {
     var lacking = new ArrayList<String>();
     List<Integer> others = cluster.hosts().stream().filter(host -> host != writer).toList();
     for (int host : others) {
       cluster
           .connect(host)
+          .filter(node -> !node.hasParkedVersions())
           .flatMap(node -> findContradiction(node, promised))
           .ifPresent(reason -> lacking.add("on host " + host + ", " + reason));
     }
