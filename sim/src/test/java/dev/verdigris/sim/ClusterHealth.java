@@ -3,6 +3,7 @@ package dev.verdigris.sim;
 import dev.verdigris.crr.check.Checker;
 import dev.verdigris.crr.types.CheckProgress;
 import dev.verdigris.model.ActorId;
+import dev.verdigris.model.Position;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.protocol.Liveness;
 import dev.verdigris.sim.check.LazyAssert;
@@ -101,6 +102,12 @@ public final class ClusterHealth {
   /// Returns whether a host has started on a copy of a disk.
   public boolean hasForks() {
     return cluster.observer.ledger.hasForks();
+  }
+
+  /// Returns whether a token may wait for a destroyed host, on which a copy of its writer's disk may have run.
+  public boolean mayAwaitDestroyedCopy(Position token) {
+    return cluster.observer.ledger.isForked(token.actor())
+        && cluster.livingHosts().size() < world.hosts.size();
   }
 
   /// Counts the hosts that have reported `stale`, because they had missed a collection of tombstones.

@@ -5,6 +5,7 @@ import dev.verdigris.sim.SystemCluster;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -66,7 +67,7 @@ final class Settlement {
     awaitSameVersions();
     clients.journal.add("all nodes have the same versions");
     var waits = new Waits();
-    waits.beginForTokens(clients.writes.withTokens().stream().filter(Write::mustSurvive).toList());
+    waits.beginForTokens(clients.writes.withTokens().stream().filter(Write::mustSurvive).filter(write -> !cluster.health().mayAwaitDestroyedCopy(Objects.requireNonNull(write.token))).toList());
     return waits.finish();
   }
 
