@@ -12,7 +12,6 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// An application with a history of migrations. At its start on a host, it runs those that the replicated table
 /// `migrations` does not list there, which on a new host can be all of them. It then writes its table.
@@ -34,6 +33,15 @@ final class MigratedApplication {
     TRANSACTION_PER_STATEMENT
   }
 
+  /// One host's run of a migration.
+  ///
+  /// @param isComplete false if a later statement has failed
+  private record Run(Write last, boolean isComplete) {
+    boolean leavesTable() {
+      return isComplete && last.mustSurvive();
+    }
+  }
+
   private final Clients clients;
   private final List<Migration> history;
   private final List<Batching> batchings;
@@ -41,8 +49,8 @@ final class MigratedApplication {
   /// By [TableVersion#creation].
   private final Map<Integer, TableHistory> tables = new TreeMap<>();
 
-  /// The last transaction of each run, by the number of the migration.
-  private final Map<Integer, List<Write>> runs = new TreeMap<>();
+  /// By the number of the migration.
+  private final Map<Integer, List<Run>> runs = new TreeMap<>();
 
   /// The migration whose table a write has changed.
   private final Map<Write, Integer> versionOfWrite = new HashMap<>();
@@ -74,7 +82,7 @@ final class MigratedApplication {
   void recordPast(Endpoint node, Rows rows, List<Integer> hosts) {
     Write write = clients.writes.addWithoutToken(node, hosts);
     IntStream.rangeClosed(1, released)
-        .forEach(each -> runs.put(each, new ArrayList<>(List.of(write))));
+        .forEach(each -> runs.put(each, new ArrayList<>(List.of(new Run(write, true)))));
     versionOfWrite.put(write, released);
     historyOf(tableOf(released)).record(write, Rows.none(), rows, List.of());
   }
@@ -112,33 +120,23 @@ final class MigratedApplication {
     boolean isSplit = batching == Batching.TRANSACTION_PER_STATEMENT;
     Write last = null;
     boolean mayDiscard = isSplit;
+    boolean succeeded = true;
     for (List<String> transaction :
         isSplit ? statements.stream().map(List::of).toList() : List.of(statements)) {
       Clients.Result result =
           clients.execute(
               node, Stream.concat(Stream.of(FOREIGN_KEYS_OFF), transaction.stream()).toList());
-      if (result.response().error() != null) {
-        return onFailure(node, transaction, result.response().error(), last);
+      succeeded = result.response().error() == null;
+      if (!succeeded) {
+        break; // For example, a part of another host's run has arrived.
       }
       last = result.write() == null ? last : result.write();
       mayDiscard |= !result.response().notices().isEmpty();
     }
     if (last != null) {
-      record(last, migrations, before, mayDiscard, hasPlaceholders);
+      record(new Run(last, succeeded), migrations, before, mayDiscard, hasPlaceholders);
     }
-    return true;
-  }
-
-  /// A migration may fail as a whole, for example if a part of another host's run has arrived. But if it fails in
-  /// the middle, the client's own statements no longer leave the table.
-  private boolean onFailure(
-      Endpoint node, List<String> transaction, String error, @Nullable Write earlierStatement) {
-    if (earlierStatement != null) {
-      throw new Violation(
-          Violation.Rule.TABLES_SURVIVE,
-          "%s rejects %s in the middle of a migration: %s".formatted(node, transaction, error));
-    }
-    return false;
+    return succeeded;
   }
 
   private String conflictsQuery(int version) {
@@ -149,25 +147,25 @@ final class MigratedApplication {
   }
 
   private void record(
-      Write write,
+      Run run,
       List<Migration> migrations,
       Rows before,
       boolean mayDiscard,
       boolean hasPlaceholders) {
     for (Migration migration : migrations) {
-      List<Write> earlier = runs.computeIfAbsent(migration.number(), _ -> new ArrayList<>());
+      List<Run> earlier = runs.computeIfAbsent(migration.number(), _ -> new ArrayList<>());
       if (migration.isRebuild()) {
         lastReplacement = Math.max(lastReplacement, mayDiscard ? migration.number() : 0);
         reachIf(!earlier.isEmpty(), RareState.REBUILD_REPEATED);
         reachIf(hasPlaceholders, RareState.PLACEHOLDER_REBUILT);
       }
-      earlier.add(write);
+      earlier.add(run);
     }
     Migration last = migrations.getLast();
     boolean keepsRows = last.result().creation() < migrations.getFirst().number();
     if (mayDiscard && keepsRows && migrations.stream().anyMatch(Migration::isRebuild)) {
-      versionOfWrite.put(write, last.number());
-      historyOf(last.result()).recordCopy(write, before);
+      versionOfWrite.put(run.last, last.number());
+      historyOf(last.result()).recordCopy(run.last, before);
     }
   }
 
@@ -206,10 +204,10 @@ final class MigratedApplication {
         : "UPDATE %s SET %s = %s WHERE id = %d".formatted(table.name(), column.name(), value, key);
   }
 
-  /// Checks the table of a settled node. A migration that is lost with a disk may leave anything.
+  /// Checks the table of a settled node. A migration may leave anything if each of its runs has failed in the middle, or may be lost with a disk.
   void judge(Endpoint node) {
     if (runs.isEmpty()
-        || !runs.values().stream().allMatch(each -> each.stream().anyMatch(Write::mustSurvive))) {
+        || !runs.values().stream().allMatch(each -> each.stream().anyMatch(Run::leavesTable))) {
       return;
     }
     int version = runs.keySet().stream().mapToInt(each -> each).max().orElseThrow();
