@@ -76,7 +76,9 @@ final class RoutingApplication {
       case 0, 1, 2 -> "INSERT " + insert + " ON CONFLICT DO UPDATE SET name = excluded.name";
       case 3 -> "REPLACE " + insert;
       case 4, 5 -> "UPDATE service SET %s = %s WHERE id = %d".formatted(column, value, key);
-      case 6 -> "UPDATE service SET %s = %s WHERE id BETWEEN %d AND %d".formatted(column, value, key, KEYS);
+      case 6 ->
+          "UPDATE service SET %s = %s WHERE id BETWEEN %d AND %d"
+              .formatted(column, value, key, KEYS);
       case 7, 8 -> "DELETE FROM service WHERE id = " + key;
       case 9 -> "INSERT OR IGNORE INTO tag VALUES ('h', 't%d')".formatted(key / 2);
       case 10 -> "DELETE FROM tag WHERE tag = 't%d'".formatted(key / 2);

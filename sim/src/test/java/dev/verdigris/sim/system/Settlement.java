@@ -67,7 +67,13 @@ final class Settlement {
     awaitSameVersions();
     clients.journal.add("all nodes have the same versions");
     var waits = new Waits();
-    waits.beginForTokens(clients.writes.withTokens().stream().filter(Write::mustSurvive).filter(write -> !cluster.health().mayAwaitDestroyedCopy(Objects.requireNonNull(write.token))).toList());
+    waits.beginForTokens(
+        clients.writes.withTokens().stream()
+            .filter(Write::mustSurvive)
+            .filter(
+                write ->
+                    !cluster.health().mayAwaitDestroyedCopy(Objects.requireNonNull(write.token)))
+            .toList());
     return waits.finish();
   }
 

@@ -139,9 +139,12 @@ final class TableHistory {
     if (value != null && sources.isEmpty()) {
       return "which no client has written";
     }
-    if ((discarded.hasMissedDeletion(name, key) && (value == null || discarded.mayReviveAnyRow() || hasWriteBesideDeletion(key)))
+    if ((discarded.hasMissedDeletion(name, key)
+            && (value == null || discarded.mayReviveAnyRow() || hasWriteBesideDeletion(key)))
         || (value == null && discarded.hasAction(name, key))
-        || (value != null && discarded.mayHaveCollectedTombstones() && hasConcurrentInserts(writes))) {
+        || (value != null
+            && discarded.mayHaveCollectedTombstones()
+            && hasConcurrentInserts(writes))) {
       return null;
     }
     for (CellWrite each : writes.reversed()) {
@@ -159,7 +162,8 @@ final class TableHistory {
       for (CellWrite deletion : writes) {
         if (deletion.value == null
             && !deletion.isInsert
-            && writes.stream().anyMatch(each -> each.value != null && !deletion.replaced.get(each.write.id))) {
+            && writes.stream()
+                .anyMatch(each -> each.value != null && !deletion.replaced.get(each.write.id))) {
           return true;
         }
       }
