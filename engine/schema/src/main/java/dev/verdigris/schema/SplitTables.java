@@ -61,6 +61,7 @@ final class SplitTables {
     if (!duplicates.isEmpty()) {
       lineage = schemaTable.lineage(schemaTable.elements());
     }
+    lineage.heirs().forEach(this::moveRenames);
     lineage.heirs().forEach(this::moveElements);
   }
 
@@ -114,6 +115,23 @@ final class SplitTables {
             rename -> rename.getKey().kind() == Kind.COLUMN && !known.containsKey(rename.getKey()))
         .sorted(Comparator.comparing(rename -> rename.getKey().name()))
         .forEach(rename -> schemaTable.rename(other, rename.getKey(), rename.getValue()));
+  }
+
+  /// Renames the columns that were renamed in the dropped table, and never in the heir.
+  private void moveRenames(String dropped, String heir) {
+    ClusterNames naming = schemaTable.elements().naming();
+    naming
+        .matchColumns(dropped, heir)
+        .forEach(
+            (from, to) -> {
+              String name = naming.rows(dropped).renames().get(new Id(Kind.COLUMN, from));
+              var column = new Id(Kind.COLUMN, to);
+              if (name != null
+                  && !Name.of(name).is(naming.columns(heir).nameOf(to))
+                  && !naming.rows(heir).renames().containsKey(column)) {
+                schemaTable.rename(heir, column, name);
+              }
+            });
   }
 
   /// Moves the columns and indexes that a table's drop had not seen, unless the heir has or had them.

@@ -145,6 +145,15 @@ class ReplayedMigrationTest {
   }
 
   @Test
+  void renameOfAColumnMovesWithTheRows() {
+    split();
+    run(a, "ALTER TABLE t RENAME name TO title", "INSERT INTO t VALUES (1, 'a')");
+    run(b, "INSERT INTO t VALUES (2, 'b')");
+
+    assertOnAll("SELECT title FROM t ORDER BY id", "a b");
+  }
+
+  @Test
   void movedRowThatViolatesAConstraintIsListed() {
     split();
     run(a, "CREATE UNIQUE INDEX once ON t(name)", "INSERT INTO t VALUES (1, 'same')");
