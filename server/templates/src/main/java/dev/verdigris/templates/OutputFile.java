@@ -31,12 +31,12 @@ final class OutputFile {
 
   /// Resolves a symbolic link to its target, so that the link is preserved.
   Path path() throws IOException {
-    if (Files.exists(configuredPath)) {
-      return Files.isRegularFile(configuredPath) ? configuredPath.toRealPath() : configuredPath;
+    if (!Files.isSymbolicLink(configuredPath) || isStream()) {
+      return configuredPath;
     }
-    return Files.isSymbolicLink(configuredPath)
-        ? configuredPath.resolveSibling(Files.readSymbolicLink(configuredPath))
-        : configuredPath;
+    return Files.exists(configuredPath)
+        ? configuredPath.toRealPath()
+        : configuredPath.resolveSibling(Files.readSymbolicLink(configuredPath));
   }
 
   /// Returns the path `.NAME.suffix`. Programs that load every file in the directory skip names that
@@ -48,7 +48,7 @@ final class OutputFile {
 
   /// Returns whether the output is not a regular file, but a pipe or a terminal, for example.
   boolean isStream() {
-    return Files.exists(configuredPath) && !Files.isRegularFile(configuredPath);
+    return !Files.isRegularFile(configuredPath) && Files.exists(configuredPath);
   }
 
   boolean holds(Digest content) throws IOException {
