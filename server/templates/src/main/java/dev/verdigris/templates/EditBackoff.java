@@ -23,6 +23,20 @@ final class EditBackoff {
     return isWaiting;
   }
 
+  /// Returns whether a long series of edits is going on.
+  boolean isContested() {
+    return edits > PROMPT_EDITS_MAX;
+  }
+
+  /// Returns true once when the file has stayed intact after a long series.
+  boolean pollForEnd(long now) {
+    boolean hasEnded = isContested() && !isWaiting && now - restoredAt >= SERIES_GAP.toNanos();
+    if (hasEnded) {
+      edits = 0;
+    }
+    return hasEnded;
+  }
+
   /// Returns the pause before the file is restored.
   Duration recordEdit(long now) {
     edits = edits > 0 && now - restoredAt < SERIES_GAP.toNanos() ? edits + 1 : 1;

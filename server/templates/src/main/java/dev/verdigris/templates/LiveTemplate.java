@@ -87,6 +87,8 @@ final class LiveTemplate implements AutoCloseable {
     }
     if (target.pollForEdit() && !edits.isWaiting()) {
       scheduleRestoration(now);
+    } else if (edits.pollForEnd(now)) {
+      debouncer.scheduleWithin(now, Duration.ZERO); // the rendering makes the template current
     }
   }
 
@@ -199,7 +201,7 @@ final class LiveTemplate implements AutoCloseable {
     if (target.takeNewFailure() && failure != null) {
       Stage stage = failure.kind() == Failure.Kind.NOT_PLACED ? Stage.FILE : Stage.COMMAND;
       reportFailure(stage, failure.message(), scheduleRetry(now, failure.kind()));
-    } else if (failure == null && !target.awaitsCommand()) {
+    } else if (failure == null && !target.awaitsCommand() && !edits.isContested()) {
       debouncer.resetBackoff();
       lastFailure = null;
       target.forgetRejection();

@@ -434,6 +434,9 @@ class TemplateGroupTest {
     for (int i = 0; i < 1200; i++) {
       Files.writeString(file("a.conf"), "foreign " + i);
       pass(LiveTemplate.POLL_INTERVAL);
+      if (i >= EditBackoff.PROMPT_EDITS_MAX) {
+        assertThat(states()).containsExactly(FAILING);
+      }
     }
     assertThat(problem()).startsWith("another program keeps changing");
     assertThat(runs()).isLessThan(20);
