@@ -3,7 +3,6 @@ package dev.verdigris.schema;
 import dev.verdigris.crr.Engine;
 import dev.verdigris.crr.tables.DropMarks;
 import dev.verdigris.crr.tables.ReplicatedTable;
-import dev.verdigris.schema.SchemaElement.Id;
 import dev.verdigris.schema.SchemaElement.Kind;
 import dev.verdigris.sql.Name;
 import java.util.ArrayList;
@@ -56,7 +55,8 @@ final class SplitTables {
     List<String> duplicates = lineage.duplicates();
     for (String duplicate : duplicates) {
       String name = elements.naming().tables().nameOf(duplicate);
-      schemaTable.drop(Objects.requireNonNull(elements.of(name).get(Id.TABLE)), elements);
+      schemaTable.drop(
+          Objects.requireNonNull(elements.of(name).get(SchemaElement.Id.TABLE)), elements);
     }
     if (!duplicates.isEmpty()) {
       lineage = schemaTable.lineage(schemaTable.elements());
@@ -67,7 +67,7 @@ final class SplitTables {
 
   private void keepDroppedDefinitions(ClusterElements elements) {
     for (ReplicatedTable table : engine.tables().present()) {
-      if (elements.naming().rows(table.identity()).retired().contains(Id.TABLE)
+      if (elements.naming().rows(table.identity()).retired().contains(SchemaElement.Id.TABLE)
           && !isFileDefined.test(table.name())) {
         droppedDefinitions.keep(table.identity());
       }
@@ -109,7 +109,7 @@ final class SplitTables {
 
   /// Lets the rows of another dropped identity find their columns even if they arrive before its renames.
   private void shareColumnNames(String dropped, String other, ClusterElements elements) {
-    Map<Id, String> known = elements.naming().rows(other).renames();
+    Map<SchemaElement.Id, String> known = elements.naming().rows(other).renames();
     elements.naming().rows(dropped).renames().entrySet().stream()
         .filter(
             rename -> rename.getKey().kind() == Kind.COLUMN && !known.containsKey(rename.getKey()))
@@ -124,8 +124,9 @@ final class SplitTables {
         .matchColumns(dropped, heir)
         .forEach(
             (from, to) -> {
-              String name = naming.rows(dropped).renames().get(new Id(Kind.COLUMN, from));
-              var column = new Id(Kind.COLUMN, to);
+              String name =
+                  naming.rows(dropped).renames().get(new SchemaElement.Id(Kind.COLUMN, from));
+              var column = new SchemaElement.Id(Kind.COLUMN, to);
               if (name != null
                   && !Name.of(name).is(naming.columns(heir).nameOf(to))
                   && !naming.rows(heir).renames().containsKey(column)) {
