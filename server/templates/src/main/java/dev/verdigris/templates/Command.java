@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Runs a template's check or command. It inherits this process's standard output and has no input.
 final class Command {
@@ -27,10 +28,10 @@ final class Command {
 
   private Command() {}
 
-  /// @param template supplies the paths for the environment variables
+  /// @param template supplies the paths for the environment variables; null in a run for several files
   /// @throws InterruptedException only after the command has ended, so that it never overlaps with
   ///     the next one
-  static CommandEnd run(List<String> words, Template template, Duration timeout)
+  static CommandEnd run(List<String> words, @Nullable Template template, Duration timeout)
       throws InterruptedException {
     try (var errors = ErrorOutput.create()) {
       var builder =
@@ -38,8 +39,10 @@ final class Command {
               .inheritIO()
               .redirectInput(new File("/dev/null"))
               .redirectError(errors.redirect());
-      builder.environment().put(SOURCE_VARIABLE, template.source().toString());
-      builder.environment().put(TARGET_VARIABLE, template.target().toString());
+      if (template != null) {
+        builder.environment().put(SOURCE_VARIABLE, template.source().toString());
+        builder.environment().put(TARGET_VARIABLE, template.target().toString());
+      }
       Process process = builder.start();
       return awaitExit(process, timeout, errors)
           ? new CommandEnd.Exited(process.exitValue(), errors.forward())

@@ -170,11 +170,16 @@ final class Installer {
   static void load(List<Target> targets) throws InterruptedException {
     List<String> command = targets.getFirst().template().command();
     if (targets.size() > 1 && Command.usesPaths(command)) {
-      for (Target target : targets) {
-        loadTogether(command, List.of(target));
-      }
+      loadEach(command, targets);
     } else {
       loadTogether(command, targets);
+    }
+  }
+
+  private static void loadEach(List<String> command, List<Target> targets)
+      throws InterruptedException {
+    for (Target target : targets) {
+      loadTogether(command, List.of(target));
     }
   }
 
@@ -187,6 +192,10 @@ final class Installer {
     }
     List<Change> suspects =
         end instanceof CommandEnd.Exited ? tryLastGoodVersions(command, targets) : List.of();
+    if (suspects.isEmpty() && targets.size() > 1 && end instanceof CommandEnd.Exited) {
+      loadEach(command, targets); // A program that the command runs may need the paths.
+      return;
+    }
     if (suspects.isEmpty()) {
       targets.forEach(target -> recordNotLoaded(target, describe("command", target, end)));
       return;
@@ -289,6 +298,6 @@ final class Installer {
             .map(target -> target.template().commandTimeout())
             .max(Comparator.naturalOrder())
             .orElseThrow();
-    return Command.run(words, targets.getFirst().template(), timeout);
+    return Command.run(words, targets.size() == 1 ? targets.getFirst().template() : null, timeout);
   }
 }

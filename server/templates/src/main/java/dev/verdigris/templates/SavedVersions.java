@@ -92,10 +92,12 @@ final class SavedVersions {
       return;
     }
     Path file = output.path();
-    // Nothing is known about a file that was there before, so it counts as good.
-    if (!Files.exists(output.sibling(STATE))
-        && !Files.exists(output.sibling(ACCEPTED))
-        && Files.exists(file)) {
+    // Nothing is known about a file that was there before, so it counts as good. So does the first
+    // version without a check, with which a proxy may have started after the command had failed.
+    boolean isUnjudged =
+        !Files.exists(output.sibling(STATE))
+            || (!hasCheck && !Files.exists(output.sibling(PREVIOUS)));
+    if (isUnjudged && !Files.exists(output.sibling(ACCEPTED)) && Files.exists(file)) {
       Files.copy(
           file,
           output.sibling(PREVIOUS),

@@ -27,6 +27,10 @@ public record Template(
     if (source.toString().isEmpty() || target.toString().isEmpty()) {
       throw new IllegalArgumentException("a template requires a source and a target");
     }
+    if (source.toAbsolutePath().normalize().equals(target.toAbsolutePath().normalize())) {
+      throw new IllegalArgumentException(
+          "the output would overwrite the template " + source + "; choose another target");
+    }
   }
 
   /// Creates a template without a check, and with the default timing.

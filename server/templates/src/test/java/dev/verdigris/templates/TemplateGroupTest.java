@@ -4,6 +4,7 @@ import static dev.verdigris.templates.TemplateStatus.State.CURRENT;
 import static dev.verdigris.templates.TemplateStatus.State.FAILING;
 import static dev.verdigris.templates.TemplateStatus.State.PENDING;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.awaitility.Awaitility.await;
 
 import dev.verdigris.client.VerdigrisClient;
@@ -416,6 +417,35 @@ class TemplateGroupTest {
     start("a", "b");
 
     assertThat(file("loaded")).hasContent("a1b1");
+  }
+
+  @Test
+  void commandThatUsesItsTargetThroughAnotherProgramRunsForEachFile() throws Exception {
+    Files.writeString(file("inner"), "cat \"$VERDIGRIS_TARGET\" >>loaded");
+    reload = "sh inner";
+    start("a", "b");
+
+    assertThat(file("loaded")).hasContent("a1b1");
+    assertThat(states()).containsExactly(CURRENT, CURRENT);
+  }
+
+  @Test
+  void firstVersionIsKeptIfTheProxyStartedWithItAndRejectsTheNext() throws Exception {
+    Files.createFile(file("stopped"));
+    start("a");
+    Files.delete(file("stopped"));
+    edit("a", "bad");
+    start("a");
+
+    assertThat(file("a.conf")).hasContent("a1");
+    assertThat(states()).containsExactly(FAILING);
+  }
+
+  @Test
+  void templateCannotOverwriteItsSource() {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> new Template(file("a.rhai"), file("./a.rhai"), List.of()))
+        .withMessageContaining("would overwrite");
   }
 
   @Test

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 
 /// The `[[templates]]` configuration section, which lists the files that the node renders.
 public final class TemplatesSection implements ComponentType<TemplatesConfig> {
@@ -68,6 +69,13 @@ public final class TemplatesSection implements ComponentType<TemplatesConfig> {
               target ->
                   values.reject(
                       TARGET, name, "two entries of " + TABLE + " would write " + target));
+      Optional<Path> source =
+          values.find(SOURCE, name).map(each -> each.toAbsolutePath().normalize());
+      if (source.isPresent()
+          && source.equals(
+              values.find(TARGET, name).map(each -> each.toAbsolutePath().normalize()))) {
+        values.reject(TARGET, name, "the output would overwrite the template " + source.get());
+      }
       if (values.get(DELAY_MOST, name) < values.get(DELAY_LEAST, name)) {
         values.reject(DELAY_MOST, name, "delay_most_ms is less than delay_least_ms");
       }
