@@ -807,6 +807,7 @@
                   <verdigris.live.seeds>1000</verdigris.live.seeds>
                   <verdigris.plan.seeds>10000</verdigris.plan.seeds>
                   <verdigris.postgres.streams>1000000</verdigris.postgres.streams>
+                  <verdigris.sim.reaper-seeds>80</verdigris.sim.reaper-seeds>
                   <verdigris.sim.seeds>2000</verdigris.sim.seeds>
                   <verdigris.sim.table-seeds>100000</verdigris.sim.table-seeds>
                   <verdigris.store.seeds>1000</verdigris.store.seeds>

@@ -235,16 +235,19 @@ final class MigratedApplication {
     }
   }
 
-  /// A rebuild may lose a listed value of a row that it keeps: one for which a placeholder stood, or one whose
-  /// write has crossed the move of a split table.
   private boolean isRequired(TableHistory.CellWrite cell, Rows shown) {
-    Write write = cell.write();
-    boolean mayBeListed = cell.column().equals("phone") || hasSplitTable();
-    return write.mustSurvive()
-        && versionOfWrite.getOrDefault(write, 0) >= lastReplacement
-        && !(mayBeListed
-            && shown.byKey().containsKey(cell.key())
-            && clients.discarded.hasLostInRebuild(cell.key(), cell.value()));
+    return cell.write().mustSurvive()
+        && versionOfWrite.getOrDefault(cell.write(), 0) >= lastReplacement
+        && !(shown.byKey().containsKey(cell.key()) && isListedAsLost(cell));
+  }
+
+  /// A rebuild may lose a listed value of a row that it keeps: one for which a placeholder stood, or one whose
+  /// write has crossed the move of a split table. A row whose deletion has crossed it returns with the moved values.
+  private boolean isListedAsLost(TableHistory.CellWrite cell) {
+    boolean isListed = clients.discarded.hasLostInRebuild(cell.key(), cell.value());
+    return hasSplitTable()
+        ? isListed || clients.discarded.hasLostInRebuild(cell.key(), null)
+        : isListed && cell.column().equals("phone");
   }
 
   /// Returns whether a rebuild may have replaced the table on one host, and run in place on another.
