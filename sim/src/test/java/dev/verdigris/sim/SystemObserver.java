@@ -12,6 +12,7 @@ import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.Function;
@@ -56,7 +57,7 @@ final class SystemObserver extends FullChecks {
 
   @Override
   public void ending(SimHost host) {
-    listener.beforeEnd(endpoints.remove(host.index));
+    listener.beforeEnd(Objects.requireNonNull(endpoints.remove(host.index)));
     if (snapshotHosts.remove(host.index)) {
       rareStates.add(RareState.ENDED_DURING_SNAPSHOT);
     }

@@ -128,8 +128,8 @@ final class LiveTemplate implements AutoCloseable {
 
   /// Returns whether the command has rejected the latest content.
   boolean isRejectedByCommand() {
-    return target.failure() instanceof Failure failure
-        && failure.kind() == Failure.Kind.REJECTED_BY_COMMAND;
+    Failure failure = target.failure();
+    return failure != null && failure.kind() == Failure.Kind.REJECTED_BY_COMMAND;
   }
 
   /// Runs the template. Returns null if that fails.
@@ -212,8 +212,8 @@ final class LiveTemplate implements AutoCloseable {
   }
 
   private void reportFailure(Stage stage, String reason, Duration retryIn) {
-    boolean isRepeated =
-        status.problem() instanceof TemplateStatus.Problem before && before.reason().equals(reason);
+    TemplateStatus.Problem before = status.problem();
+    boolean isRepeated = before != null && before.reason().equals(reason);
     Instant time = Instant.now();
     status = status.failing(reason, time, time.plus(retryIn));
     listener.failed(template, stage, reason, isRepeated, retryIn);

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -42,7 +43,10 @@ class TemplateGroupTest {
   private Check check = Check.NONE;
   private String validate = VALIDATE;
   private String reload = RELOAD;
+
+  @SuppressWarnings("NullAway.Init") // Each test starts it.
   private TemplateGroup group;
+
   private long now;
   private long edits;
 
@@ -116,7 +120,7 @@ class TemplateGroupTest {
   }
 
   private String problem() {
-    return group.status().getFirst().problem().reason();
+    return Objects.requireNonNull(group.status().getFirst().problem()).reason();
   }
 
   private long runs() throws IOException {
