@@ -33,8 +33,9 @@ class Host:
         self._settings = agent.config.read_text()
         self.configure()
 
-    def configure(self, table: str = "machines") -> None:
-        query = manual.example("reference/discovery.md", "toml", {"FROM machines": f"FROM {table}"})
+    def configure(self, state: str = "state") -> None:
+        condition = {"WHERE state =": f"WHERE {state} ="}
+        query = manual.example("reference/discovery.md", "toml", condition)
         self.agent.config.write_text(self._settings + query)
         self.node.run("reload")
 
@@ -107,7 +108,7 @@ def test_envoy_traefik_and_dig_follow_rows_and_their_hosts(
         await_routes(a=a.port, b=b.port, c=c.port)
 
         # The proxies keep their routes while the query fails.
-        proxy.configure("misspelled")
+        proxy.configure(state="json(state)")
         await_equal(lambda: proxy.dig_status("web"), "SERVFAIL")
         assert proxy.agent.get("health/service/web").status == 503
         assert responders(envoy_port) == responders(traefik_port) == {"a", "b", "c"}
