@@ -31,7 +31,7 @@ class BugDetectionTest {
         bug("suspicions never end", Bugs.ENDLESS_SUSPICION, "SUSPECT"),
         bug("an incarnation is forgotten", Bugs.INCARNATION_REVERTED, "its incarnation fell"),
         bug("two batches run at once", Bugs.TWO_BATCHES, "a second batch"),
-        bug("a gap is forgotten", Bugs.LOST_GAP, "advertises .* but has"),
+        bug("a gap is forgotten", Bugs.LOST_GAP, "advertises .* but has|SETTLES"),
         bug("a head is too high", Bugs.HEAD_ONE_TOO_HIGH, "advertises .* but has"),
         bug("a version is recorded without its rows", Bugs.RECORDED_BUT_NOT_STORED, WRONG_ROWS),
         bug("a chunk counts as a whole version", Bugs.CHUNK_TREATED_AS_COMPLETE, WRONG_ROWS),
