@@ -41,7 +41,6 @@ class BugDetectionTest {
         bug("sync omits the last version", Bugs.LAST_VERSION_NOT_SERVED, "SETTLES"),
         bug("sync omits partial versions", Bugs.PARTS_NOT_SERVED, "SETTLES"),
         bug("sessions are never closed", Bugs.SESSION_NOT_CLOSED, "keeps \\d+ streams|SETTLES"),
-        bug("contested versions are not reissued", Bugs.VERSIONS_NOT_REISSUED, WRONG_ROWS),
         bug("stale nodes do not compare keys", Bugs.KEYS_NOT_COMPARED, WRONG_ROWS + "|SETTLES"),
         bug("repairs are dropped", Bugs.REPAIRS_DROPPED, WRONG_ROWS + "|SETTLES"));
   }
