@@ -2,6 +2,7 @@ package dev.verdigris.sim;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.verdigris.crr.versions.ViewFunctions;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.OpenMode;
@@ -112,7 +113,9 @@ public final class ClusterDisks {
           new TableRecovery.Target() {
             @Override
             public Connection openReader() {
-              return Connection.open(current.path(), OpenMode.READ_WRITE);
+              Connection reader = Connection.open(current.path(), OpenMode.READ_WRITE);
+              ViewFunctions.register(reader);
+              return reader;
             }
 
             @Override
