@@ -21,7 +21,7 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /// Creates, transfers and installs snapshots with the production code. Every database is large enough, and a
-/// transfer takes up to seconds, so that writes and faults occur during it.
+/// transfer can last for seconds, so that writes and faults occur during it.
 final class SimSnapshots implements SnapshotTransport {
   private static final SnapshotPolicy POLICY =
       new SnapshotPolicy(1, 1, SnapshotPolicy.DEFAULT.growthBytesMax());
