@@ -1,7 +1,9 @@
 package dev.verdigris.component;
 
+import dev.verdigris.net.tls.CertificateValidator;
 import dev.verdigris.net.tls.Credentials;
 import dev.verdigris.net.tls.ListenerIdentity;
+import dev.verdigris.net.tls.Revocations;
 import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.net.tls.TrustStores;
 import java.io.IOException;
@@ -9,12 +11,12 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.X509Certificate;
+import java.util.List;
 import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
 /// Builds the JDK's TLS objects from keys and certificates.
@@ -55,20 +57,18 @@ public final class SslContexts {
   }
 
   /// Returns trust managers that trust only the CAs in `file`, and not the JDK's default CAs.
-  ///
-  /// @throws IllegalArgumentException if the JDK rejects a certificate
   public static TrustManager[] trustOnly(Path file) throws TlsException {
-    try {
-      KeyStore store = emptyStore();
-      for (X509Certificate each : TrustStores.read(file)) {
-        store.setCertificateEntry("authority " + store.size(), each);
-      }
-      var managers = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-      managers.init(store);
-      return managers.getTrustManagers();
-    } catch (GeneralSecurityException invalid) {
-      throw new IllegalArgumentException(file + " cannot be used: " + invalid, invalid);
-    }
+    return trust(TrustStores.read(file));
+  }
+
+  /// Returns trust managers that trust the JDK's default CAs.
+  public static TrustManager[] trustDefaults() {
+    return trust(TrustStores.ofJvm().toList());
+  }
+
+  /// The JDK's own trust manager ignores the dates and constraints of a trusted CA.
+  private static TrustManager[] trust(List<X509Certificate> authorities) {
+    return new TrustManager[] {CertificateValidator.trustManager(authorities, Revocations.NONE)};
   }
 
   private static KeyStore emptyStore() throws GeneralSecurityException {

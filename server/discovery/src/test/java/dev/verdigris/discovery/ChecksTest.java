@@ -34,6 +34,7 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyPair;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -61,13 +62,21 @@ class ChecksTest {
   private static TestNode node;
   private static HttpServer http;
   private static HttpsServer https;
+  private static HttpsServer underExpiredRoot;
 
   @BeforeAll
   static void start() throws Exception {
     http = HttpServer.create(ANY_PORT, 0);
     https = HttpsServer.create(ANY_PORT, 0);
-    https.setHttpsConfigurator(new HttpsConfigurator(serverContext()));
-    for (HttpServer each : List.of(http, https)) {
+    https.setHttpsConfigurator(new HttpsConfigurator(serverContext(AUTHORITY)));
+    // The root has expired after it issued a certificate that is still valid.
+    KeyPair keys = CertificateAuthority.newKeys();
+    Instant now = Instant.now();
+    var issuer = CertificateAuthority.create("old", keys, Instant.EPOCH, now.plusSeconds(86_400));
+    var expired = CertificateAuthority.create("old", keys, Instant.EPOCH, now.minusSeconds(60));
+    underExpiredRoot = HttpsServer.create(ANY_PORT, 0);
+    underExpiredRoot.setHttpsConfigurator(new HttpsConfigurator(serverContext(issuer)));
+    for (HttpServer each : List.of(http, https, underExpiredRoot)) {
       each.createContext("/", ChecksTest::respond);
       each.start();
     }
@@ -75,15 +84,16 @@ class ChecksTest {
     node = nodes.add("a");
     Path caFile = directory.resolve("ca.pem");
     node.caFile = caFile;
-    AUTHORITY
-        .credentials()
-        .save(caFile, directory.resolve("ca.key"), CertificateFiles.Existing.FAIL);
+    CertificateFiles.writeCertificates(
+        caFile,
+        List.of(AUTHORITY.credentials().certificate(), expired.credentials().certificate()),
+        CertificateFiles.Existing.FAIL);
     node.servicePaths.add(Files.createDirectory(directory.resolve("services")));
     node.start();
   }
 
-  private static SSLContext serverContext() throws Exception {
-    Credentials server = AUTHORITY.issueServer(List.of(), List.of("web.test"), Instant.now());
+  private static SSLContext serverContext(CertificateAuthority issuer) throws Exception {
+    Credentials server = issuer.issueServer(List.of(), List.of("web.test"), Instant.now());
     return SslContexts.create(server, null);
   }
 
@@ -123,6 +133,7 @@ class ChecksTest {
     nodes.close();
     http.stop(0);
     https.stop(0);
+    underExpiredRoot.stop(0);
   }
 
   /// Registers a check, and returns its first result.
@@ -236,6 +247,17 @@ class ChecksTest {
       }
       node.registry().deregister("a", "sni");
     }
+  }
+
+  @Test
+  void tlsCheckFailsUnderAnExpiredRoot() throws Exception {
+    int port = underExpiredRoot.getAddress().getPort();
+
+    Check result =
+        probe("'http':'https://127.0.0.1:" + port + "/200','tls_server_name':'web.test'");
+
+    assertThat(result.status()).isEqualTo(Status.CRITICAL);
+    assertThat(result.output()).contains("its CA CN=old is valid only from");
   }
 
   @Test

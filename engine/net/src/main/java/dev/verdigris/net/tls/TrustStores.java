@@ -109,7 +109,8 @@ public final class TrustStores {
     }
   }
 
-  private static Stream<X509Certificate> ofJvm() {
+  /// Returns the CAs in the JVM's trust store, or none if it cannot be read.
+  public static Stream<X509Certificate> ofJvm() {
     try {
       var factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
       factory.init((KeyStore) null);

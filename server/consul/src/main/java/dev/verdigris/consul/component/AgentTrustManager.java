@@ -4,15 +4,12 @@ import dev.verdigris.component.SslContexts;
 import dev.verdigris.config.ConsulConfig;
 import dev.verdigris.net.tls.TlsException;
 import java.net.Socket;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.Collection;
 import java.util.List;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +31,9 @@ final class AgentTrustManager extends X509ExtendedTrustManager {
 
   static TrustManager[] of(ConsulConfig.Tls settings) throws TlsException {
     TrustManager[] standard =
-        settings.caFile() == null ? systemTrust() : SslContexts.trustOnly(settings.caFile());
+        settings.caFile() == null
+            ? SslContexts.trustDefaults()
+            : SslContexts.trustOnly(settings.caFile());
     if (settings.serverName() == null && !settings.isInsecure()) {
       return standard;
     }
@@ -42,17 +41,6 @@ final class AgentTrustManager extends X509ExtendedTrustManager {
       new AgentTrustManager(
           (X509TrustManager) standard[0], settings.isInsecure() ? null : settings.serverName())
     };
-  }
-
-  private static TrustManager[] systemTrust() {
-    try {
-      var factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-      factory.init((KeyStore) null);
-      return factory.getTrustManagers();
-    } catch (GeneralSecurityException invalid) {
-      throw new IllegalArgumentException(
-          "the JVM's trust store cannot be used: " + invalid, invalid);
-    }
   }
 
   @Override

@@ -1,6 +1,8 @@
 package dev.verdigris.discovery.checks;
 
 import dev.verdigris.discovery.definition.Probe;
+import dev.verdigris.net.tls.CertificateValidator;
+import dev.verdigris.net.tls.Revocations;
 import dev.verdigris.net.tls.TrustStores;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
@@ -202,7 +204,8 @@ final class Connector {
       if (key.skipVerify()) {
         builder.trustManager(InsecureTrustManagerFactory.INSTANCE);
       } else {
-        builder.trustManager(authorities().join());
+        builder.trustManager(
+            CertificateValidator.trustManager(authorities().join(), Revocations.NONE));
       }
       if (key.isHttp2()) {
         builder.applicationProtocolConfig(
