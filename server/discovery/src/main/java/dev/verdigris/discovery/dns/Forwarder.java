@@ -26,7 +26,7 @@ final class Forwarder {
   record Limits(int lookupsMax, int waitingMax, Recursors.Timing timing) {
     /// Stub resolvers give up after 5 seconds.
     static final Limits DEFAULT =
-        new Limits(256, 1_024, new Recursors.Timing(Duration.ofSeconds(1), Duration.ofSeconds(4)));
+        new Limits(256, 1_024, new Recursors.Timing(Recursors.STAGGER, Duration.ofMillis(4_500)));
   }
 
   /// Includes whatever a client changes when it retries a failing query in another way.

@@ -18,8 +18,8 @@ import org.xbill.DNS.Section;
 /// Looks up the host names that this server's own records point to. A client cannot choose the
 /// name, so the server is no open resolver. Only one thread may use it.
 final class HostNameResolver {
-  /// Below the 2 to 5 seconds after which stub resolvers repeat a query.
-  private static final Duration TIMEOUT = Duration.ofMillis(1_500);
+  /// Leaves a second recursor time to respond, before a stub resolver gives up on the whole answer.
+  private static final Duration TIMEOUT = Recursors.STAGGER.plusMillis(500);
 
   /// A result is reused for its TTL within these bounds, and a failure for the lower one.
   private static final long CACHE_SECONDS_MIN = 1;
@@ -80,7 +80,7 @@ final class HostNameResolver {
     Record question = Record.newRecord(key.host(), key.type(), DClass.IN);
     WireMessage query = WireMessage.of(Message.newQuery(question).toWire());
     List<Recursor> candidates = recursors.byPreference();
-    var timing = new Recursors.Timing(TIMEOUT.dividedBy(candidates.size()), TIMEOUT);
+    var timing = new Recursors.Timing(Recursors.STAGGER, TIMEOUT);
     Recursors.Reply reply = recursors.lookUp(candidates, query, Transport.UDP, timing);
     if (reply != null && reply.message().hasFlag(Flags.TC)) {
       Recursors.Reply complete =

@@ -35,6 +35,10 @@ final class Recursors implements AutoCloseable {
   /// The shortest time between two log lines about failed lookups.
   private static final Duration LOG_INTERVAL = Duration.ofMinutes(1);
 
+  /// Consul's default `recursor_timeout`. With less, a public server that is listed second would deny
+  /// the names that only a slow internal one knows.
+  static final Duration STAGGER = Duration.ofSeconds(2);
+
   /// @param stagger how long a recursor may be silent before the next one gets the query too
   /// @param timeout ends the lookup
   record Timing(Duration stagger, Duration timeout) {}

@@ -9,10 +9,12 @@ import dev.verdigris.discovery.queries.QueryIndex;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Section;
@@ -71,6 +73,22 @@ class HostNameResolverTest {
   void refusesNamesThatAClientChooses() {
     assertThat(dns.lookup("b.node.test", "A")).isEqualTo("REFUSED");
     assertThat(remote.stats.responses(Rcode.NOERROR)).isZero();
+  }
+
+  @Test
+  @Tag("long")
+  void secondRecursorGetsTheQueryOnlyAfterConsulsTimeout() throws Exception {
+    try (var slow = new ScriptedRecursor(DnsFixture.ANY_PORT);
+        var second = new ScriptedRecursor(DnsFixture.ANY_PORT)) {
+      use(List.of(slow.address(), second.address()));
+      long start = System.nanoTime();
+      Thread lookup = Thread.ofVirtual().start(() -> dns.lookup("db.service.consul", "A"));
+
+      second.receive("b.node.test");
+
+      assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(Duration.ofSeconds(2));
+      lookup.join();
+    }
   }
 
   @Test
