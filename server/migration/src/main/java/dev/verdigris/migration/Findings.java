@@ -5,9 +5,12 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /// What `consul check` has found.
-record Findings(List<String> carried, List<String> decisions, List<Loss> losses) {
+///
+/// @param differences the defaults of Consul that a node does not share. They need no acceptance
+record Findings(
+    List<String> carried, List<String> differences, List<String> decisions, List<Loss> losses) {
   Findings() {
-    this(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+    this(new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
   }
 
   void print(Report report, Predicate<Loss> accepted) {
@@ -20,6 +23,7 @@ record Findings(List<String> carried, List<String> decisions, List<Loss> losses)
 
   void printWithoutLosses(Report report) {
     print(report, "Carries over:", carried);
+    print(report, "Differs from Consul's defaults:", differences);
     print(report, "Needs a decision:", decisions);
   }
 

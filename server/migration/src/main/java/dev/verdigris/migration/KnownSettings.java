@@ -35,19 +35,39 @@ final class KnownSettings {
   /// A setting that a node does not have.
   ///
   /// @param byDefault Consul's default; empty for zero, false or nothing
-  record Lost(String key, Group names, String byDefault, Loss.Kind kind, String advice) {
+  /// @param onNode the value with which an agent behaves like a node, in the same form
+  record Lost(
+      String key, Group names, String byDefault, String onNode, Loss.Kind kind, String advice) {
+    /// A node behaves like an agent with this default.
     Lost withDefault(String value) {
-      return new Lost(key, names, value, kind, advice);
+      return withDefault(value, value);
+    }
+
+    Lost withDefault(String inConsul, String ofNode) {
+      return new Lost(key, names, inConsul, ofNode, kind, advice);
     }
 
     Lost as(Loss.Kind other) {
-      return new Lost(key, names, byDefault, other, advice);
+      return new Lost(key, names, byDefault, onNode, other, advice);
     }
   }
 
   private static final String METRICS =
       "Consul's metrics end; set telemetry.prometheus.bind_addr to collect the node's, and"
           + " adapt your alerts";
+  private static final String STALE = "a node always answers from its own copy of the catalog";
+  private static final String STOP =
+      "the instances of a stopped node stay while peers pass their checks, or else for"
+          + " discovery.keep_restarting_for; to withdraw them at once, stop it with `verdigris node"
+          + " leave`";
+  private static final String REMOVAL =
+      "set discovery.remove_failed_nodes_after on all nodes, which is 72 hours by default";
+  private static final String DETECTION =
+      "a node has its own timing for declaring a peer down, which takes a few seconds";
+
+  /// Stands for a behavior that no value gives an agent.
+  private static final String UNLIMITED = "unlimited";
+
   private static final String SOA = "a node's SOA record has Consul's default values";
   private static final String WAIT = "a blocking query waits 5 minutes by default, and at most 10";
   private static final String SIZE = "a request to a node may have 512 KiB";
@@ -80,7 +100,18 @@ final class KnownSettings {
                   "dns_config.udp_answer_limit",
                   "DNSUDPAnswerLimit",
                   "a node sends all records that fit")
-              .withDefault("3"),
+              .withDefault("3", UNLIMITED),
+          lost(
+                  "dns_config.enable_truncate",
+                  "DNSEnableTruncate",
+                  "a node sets the TC bit if records are left out, except for addresses without"
+                      + " EDNS")
+              .withDefault("false", "true"),
+          lost(
+                  "dns_config.enable_additional_node_meta_txt",
+                  "DNSNodeMetaTXT",
+                  "a node sends metadata only in the answer to a TXT query")
+              .withDefault("true", "false"),
           lost(
               "dns_config.disable_compression", "DNSDisableCompression", "a node compresses names"),
           lost(
@@ -91,7 +122,7 @@ final class KnownSettings {
           lost(
                   "dns_config.recursor_timeout",
                   "DNSRecursorTimeout",
-                  "a node tries the next recursor after 1 s, and gives up after 4 s")
+                  "a node tries the next recursor after 2 s, and gives up after 4.5 s")
               .withDefault("2s"),
           lost(
               "dns_config.soa.min_ttl",
@@ -100,11 +131,17 @@ final class KnownSettings {
           lost("dns_config.soa.refresh", "DNSSOA.Refresh", SOA).withDefault("3600"),
           lost("dns_config.soa.retry", "DNSSOA.Retry", SOA).withDefault("600"),
           lost("dns_config.soa.expire", "DNSSOA.Expire", SOA).withDefault("86400"),
-          lost(
-                  "dns_config.allow_stale",
-                  "DNSAllowStale",
-                  "a node always answers from its own copy of the catalog")
-              .withDefault("true"),
+          lost("dns_config.allow_stale", "DNSAllowStale", STALE).withDefault("true"),
+          lost("dns_config.max_stale", "DNSMaxStale", STALE).withDefault("87600h"),
+          // The next two have the defaults of a client agent. Those of a server are like a node.
+          lost("leave_on_terminate", "LeaveOnTerm", STOP).withDefault("true", "false"),
+          lost("skip_leave_on_interrupt", "SkipLeaveOnInt", STOP).withDefault("false", "true"),
+          lost("reconnect_timeout", "ReconnectTimeoutLAN", REMOVAL).withDefault("", "72h"),
+          lost("advertise_reconnect_timeout", "AdvertiseReconnectTimeout", REMOVAL)
+              .withDefault("", "72h"),
+          lost("gossip_lan.probe_interval", "GossipLANProbeInterval", DETECTION).withDefault("1s"),
+          lost("gossip_lan.probe_timeout", "GossipLANProbeTimeout", DETECTION).withDefault("500ms"),
+          lost("gossip_lan.suspicion_mult", "GossipLANSuspicionMult", DETECTION).withDefault("4"),
           lost(
               "telemetry.prometheus_retention_time",
               "Telemetry.PrometheusRetentionTime Telemetry.PrometheusOpts.Expiration",
@@ -181,15 +218,15 @@ final class KnownSettings {
               """
               server bootstrap bootstrap_expect non_voting_server read_replica server_rejoin_age_max
               bind_addr serf_* ports.serf_* ports.server gossip_* protocol encrypt* disable_keyring_file
-              retry_* start_join* rejoin_after_leave leave_on_terminate skip_leave_on_interrupt
-              reconnect_timeout* advertise_reconnect_timeout disable_coordinates segment segments
+              retry_* start_join* rejoin_after_leave
+              reconnect_timeout_wan disable_coordinates segment segments
               primary_* autopilot raft_* performance rpc check_update_interval
               """,
               """
               ServerMode Bootstrap BootstrapExpect NonVotingServer ReadReplica ServerRejoinAgeMax
               BindAddr Serf* ServerPort Gossip* Encrypt* StaticRuntimeConfig.Encrypt* DisableKeyringFile
-              RetryJoin* StartJoin* RejoinAfterLeave Leave* SkipLeaveOnInt
-              *ReconnectTimeout* DisableCoordinates SyncCoordinate* ConsulCoordinate* Segment*
+              RetryJoin* StartJoin* RejoinAfterLeave LeaveDrainTime
+              ReconnectTimeoutWAN DisableCoordinates SyncCoordinate* ConsulCoordinate* Segment*
               Primary* Autopilot* Raft* ConsulRaft* ConsulServerHealthInterval RPC*
               AEInterval CheckUpdateInterval CheckReapInterval CheckDeregisterIntervalMin
               """),
@@ -209,23 +246,19 @@ final class KnownSettings {
           new Group(
               """
               cache use_streaming_backend discovery_max_stale http_config.use_cache
-              dns_config.use_cache dns_config.cache_max_age dns_config.max_stale
+              dns_config.use_cache dns_config.cache_max_age
               acl.*_ttl acl.down_policy acl_ttl acl_down_policy
               limits.rpc_* limits.request_limits limits.http_max_conns_per_client limits.https_handshake_timeout
               http_config.*_timeout
               """,
               """
-              Cache UseStreamingBackend DiscoveryMaxStale HTTPUseCache DNSUseCache DNSCacheMaxAge DNSMaxStale
+              Cache UseStreamingBackend DiscoveryMaxStale HTTPUseCache DNSUseCache DNSCacheMaxAge
               ACL*TTL ACLDownPolicy ACLResolverSettings RequestLimits* HTTPMaxConnsPerClient HTTP*Timeout
               """),
           // With a value other than the default, the agent behaves more like a node.
           new Group(
-              """
-              dns_config.enable_truncate dns_config.enable_additional_node_meta_txt
-              disable_http_unprintable_char_filter disable_kv_key_validation
-              """,
-              "DNSEnableTruncate DNSNodeMetaTXT DisableHTTPUnprintableCharFilter"
-                  + " DisableKVKeyValidation"),
+              "disable_http_unprintable_char_filter disable_kv_key_validation",
+              "DisableHTTPUnprintableCharFilter DisableKVKeyValidation"),
           // Options of a feature that is a loss of its own if it is in use.
           new Group(
               """
@@ -248,6 +281,7 @@ final class KnownSettings {
 
   /// @param keys the first one names the setting
   private static Lost lost(String keys, String fields, String advice) {
-    return new Lost(keys.split(" ", 2)[0], new Group(keys, fields), "", Loss.Kind.SETTING, advice);
+    return new Lost(
+        keys.split(" ", 2)[0], new Group(keys, fields), "", "", Loss.Kind.SETTING, advice);
   }
 }

@@ -5,10 +5,12 @@ import dev.verdigris.migration.KnownSettings.Group;
 import dev.verdigris.migration.KnownSettings.Lost;
 import dev.verdigris.migration.KnownSettings.Names;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
-/// Accounts for every setting of an agent. It prints no value, because an unknown one may be a secret.
+/// Accounts for every setting of an agent. It prints no value but a default, because an unknown one may be a secret.
 ///
 /// Neither source is enough: the files lack the command line, and the agent's API can lack reloads.
 final class SettingsCheck {
@@ -36,8 +38,13 @@ final class SettingsCheck {
   }
 
   private void checkLost(Lost setting) {
-    if (isChanged(inFiles, setting.names().keys(), setting.byDefault())
-        || isChanged(reported, setting.names().fields(), setting.byDefault())) {
+    List<String> differing =
+        Stream.concat(
+                valuesOf(inFiles, setting.names().keys()),
+                valuesOf(reported, setting.names().fields()))
+            .filter(value -> !isSame(value, setting.onNode()))
+            .toList();
+    if (differing.stream().anyMatch(value -> !isSame(value, setting.byDefault()))) {
       String description = setting.key() + " would have no effect: " + setting.advice();
       found
           .losses()
@@ -45,20 +52,23 @@ final class SettingsCheck {
               setting.kind() == Loss.Kind.SETTING
                   ? Loss.ofSetting(setting.key(), description)
                   : setting.kind().of(description));
+    } else if (!differing.isEmpty() && !setting.byDefault().isEmpty()) {
+      found
+          .differences()
+          .add("%s = %s: %s".formatted(setting.key(), setting.byDefault(), setting.advice()));
     }
   }
 
-  private static boolean isChanged(SettingValues values, Names names, String byDefault) {
-    return values.names().stream()
-        .anyMatch(name -> names.contains(name) && !isDefault(values.last(name), byDefault));
+  private static Stream<String> valuesOf(SettingValues values, Names names) {
+    return values.names().stream().filter(names::contains).map(values::last);
   }
 
-  private static boolean isDefault(String value, String byDefault) {
+  /// @param known empty for zero, false or nothing
+  private static boolean isSame(String value, String known) {
     Duration duration = GoDuration.parse(value);
-    return byDefault.isEmpty()
+    return known.isEmpty()
         ? UNSET.contains(value) || Duration.ZERO.equals(duration)
-        : value.equals(byDefault)
-            || (duration != null && duration.equals(GoDuration.parse(byDefault)));
+        : value.equals(known) || (duration != null && duration.equals(GoDuration.parse(known)));
   }
 
   private void checkUnknown() {
@@ -83,7 +93,7 @@ final class SettingsCheck {
 
   /// A value that no file has is on the agent's command line, or was removed by a reload.
   private void checkOrigin(String key, String field) {
-    if (isChanged(reported, Names.of(field), "")
+    if (valuesOf(reported, Names.of(field)).anyMatch(value -> !isSame(value, ""))
         && inFiles.names().stream().noneMatch(Names.of(key)::contains)) {
       found
           .decisions()

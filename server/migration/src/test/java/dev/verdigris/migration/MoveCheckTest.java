@@ -76,16 +76,16 @@ class MoveCheckTest {
   }
 
   private List<String> unsupported() throws IOException {
+    return check().losses().stream().map(Loss::toString).toList();
+  }
+
+  private Findings check() throws IOException {
     return MoveCheck.run(
-            ConsulAgent.read(api),
-            AgentFiles.read(List.of(config)),
-            Set.of(),
-            List.of(),
-            new Progress(_ -> {}))
-        .losses()
-        .stream()
-        .map(Loss::toString)
-        .toList();
+        ConsulAgent.read(api),
+        AgentFiles.read(List.of(config)),
+        Set.of(),
+        List.of(),
+        new Progress(_ -> {}));
   }
 
   @ParameterizedTest
@@ -106,6 +106,9 @@ class MoveCheckTest {
           'DNSSOA':{'Minttl':60,'Retry':600} | [setting:dns_config.soa.min_ttl]
           'Telemetry':{'PrometheusOpts':{'Expiration':'1h0m0s','Name':'consul'}} | [setting:telemetry.prometheus_retention_time]
           'DNSAllowStale':false,'MaxQueryTime':'10m0s' | [setting:dns_config.allow_stale]
+          'ReconnectTimeoutLAN':'8h0m0s','ReconnectTimeoutWAN':'8h0m0s' | [setting:reconnect_timeout]
+          'ReconnectTimeoutLAN':'72h0m0s','GossipLANSuspicionMult':8 | [setting:gossip_lan.suspicion_mult]
+          'DNSMaxStale':'5s','LeaveOnTerm':true | [setting:dns_config.max_stale]
           'Novel':{'Mode':'on','Size':0,'Token':'hidden'} | [setting:Novel.Mode]
           """)
   void reportsSettingThatATakeOverWouldDrop(String setting, String finding) throws IOException {
@@ -132,6 +135,19 @@ class MoveCheckTest {
     Files.writeString(config.resolve("agent.hcl"), hcl);
 
     assertThat(unsupported()).singleElement().asString().endsWith(name);
+  }
+
+  @Test
+  void defaultThatANodeDoesNotShareIsListedButNeedsNoAcceptance() throws IOException {
+    configure("'LeaveOnTerm':false,'DNSRecursorTimeout':'2s','ReconnectTimeoutLAN':'0s'");
+    assertThat(check().differences()).isEmpty();
+
+    configure("'LeaveOnTerm':true,'DNSUDPAnswerLimit':3");
+
+    assertThat(check().differences())
+        .map(line -> line.replaceFirst(":.*", ""))
+        .containsExactly("dns_config.udp_answer_limit = 3", "leave_on_terminate = true");
+    assertThat(unsupported()).isEmpty();
   }
 
   @Test
