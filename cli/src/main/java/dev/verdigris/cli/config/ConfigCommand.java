@@ -7,9 +7,11 @@ import dev.verdigris.cli.support.CommandGroup;
 import dev.verdigris.config.Config;
 import dev.verdigris.discovery.frontend.DiscoveryConfig;
 import dev.verdigris.discovery.runtime.DefinitionFiles;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -28,8 +30,30 @@ public final class ConfigCommand extends CommandGroup {
       @Option(
               names = "--show",
               description = "Print every setting with its value and source. Secrets are hidden.")
-          boolean show) {
-    Config config = target().config();
+          boolean show,
+      @Option(
+              names = "--with",
+              paramLabel = "FILE",
+              description =
+                  "Validate the configuration as it would be with this file in config.d. An unknown"
+                      + " key in the file is an error.")
+          @Nullable Path candidate,
+      @Option(
+              names = "--as",
+              paramLabel = "NAME",
+              description =
+                  "The name that the file of --with will have in config.d, where it replaces a file"
+                      + " of that name (default: its own name).")
+          @Nullable String name) {
+    if (candidate == null && name != null) {
+      throw usageError("check", "--as requires --with");
+    }
+    Config config =
+        candidate == null
+            ? target().config()
+            : target()
+                .configWith(
+                    candidate, name == null ? String.valueOf(candidate.getFileName()) : name);
     config.warnings().forEach(warning -> printNotice("warning: " + warning));
     CertificateChecks.examine(config, Instant.now())
         .forEach(finding -> printNotice("warning: " + finding.problem()));
@@ -46,7 +70,10 @@ public final class ConfigCommand extends CommandGroup {
       throw new CommandFailedException(String.join("\n", errors));
     }
     if (!show) {
-      printLine("the configuration is valid: " + config.files().getFirst());
+      printLine(
+          "the configuration is valid: "
+              + config.files().getFirst()
+              + (candidate == null ? "" : " with " + candidate));
     }
   }
 

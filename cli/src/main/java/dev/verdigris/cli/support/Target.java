@@ -62,6 +62,17 @@ public record Target(
 
   /// @param extraOptions overrides from command-specific options
   public Config config(List<Option> extraOptions) {
+    requireConfigFile();
+    return read(options(extraOptions));
+  }
+
+  /// Returns what [#config()] would with a further file; see [ConfigSource#readWith].
+  public Config configWith(Path candidate, String name) {
+    requireConfigFile();
+    return source(options(List.of())).readWith(candidate, name);
+  }
+
+  private void requireConfigFile() {
     if (configFile == null && !Files.exists(context.defaultConfig())) {
       throw new ConfigException(
           "the configuration file "
@@ -69,7 +80,6 @@ public record Target(
               + " does not exist; specify one with --config, or run a development node with"
               + " `verdigris agent --dev`");
     }
-    return read(options(extraOptions));
   }
 
   /// Returns the configuration of a development node in the working directory.
@@ -89,11 +99,12 @@ public record Target(
   }
 
   private Config read(List<Option> options) {
+    return source(options).read();
+  }
+
+  private ConfigSource source(List<Option> options) {
     return new ConfigSource(
-            configFile == null ? context.defaultConfig() : configFile,
-            context.environment(),
-            options)
-        .read();
+        configFile == null ? context.defaultConfig() : configFile, context.environment(), options);
   }
 
   /// Returns the settings that command-line options override.

@@ -57,6 +57,39 @@ class ConfigCommandTest {
   }
 
   @Test
+  void candidateIsCheckedInThePlaceOfTheInstalledFileOfItsName() throws IOException {
+    String main = file(VALID);
+    Path installed = Files.createDirectory(directory.resolve("c.d"));
+    Files.writeString(installed.resolve("10-own.toml"), "gossip.idle_timeout_secs = 0");
+    Files.writeString(installed.resolve("20-later.toml"), "log.level = 'warn'\nunknown = 1");
+    Path candidate = directory.resolve("source");
+    String[] check = {"config", "check", "-c", main, "--with=" + candidate, "--as=10-own.toml"};
+
+    Files.writeString(candidate, "log.level = 'debug'\ngossip.listen_tcp = false");
+    assertThat(cli.execute(check)).as(cli.err()).isZero();
+
+    Files.writeString(candidate, "gossip.bootstrp = []");
+    assertThat(cli.execute(check)).isOne();
+    assertThat(cli.err()).contains("source line 1) is an unknown key");
+
+    Files.writeString(candidate, "gossip.listen_tcp = 'perhaps'");
+    assertThat(cli.execute(check)).isOne();
+    assertThat(cli.err()).contains("source line 1) must be true or false");
+
+    assertThat(cli.execute("config", "check", "-c", main, "--with=" + candidate)).isOne();
+    assertThat(cli.err()).contains("specify its final name with --as");
+  }
+
+  @Test
+  void optionsOfPkiAreValidBeforeTheHostHasJoined() throws IOException {
+    assertThat(cli.execute("config", "check", "-c", file(VALID + "[pki]\njoin_token_file = '/t'")))
+        .isZero();
+    assertThat(cli.err()).contains("[pki] has no effect until");
+
+    assertThat(cli.execute("config", "check", "-c", file(VALID + "[pki]\nsigner = 'a:1'"))).isOne();
+  }
+
+  @Test
   void reportsEveryInvalidDefinitionFile() throws IOException {
     Path services = Files.createDirectory(directory.resolve("services"));
     Files.writeString(services.resolve("empty.json"), "\r\n");

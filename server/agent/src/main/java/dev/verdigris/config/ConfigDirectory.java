@@ -7,6 +7,8 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -24,12 +26,25 @@ final class ConfigDirectory {
         String.valueOf(file.getFileName()).replaceFirst("\\.toml$", "") + ".d");
   }
 
+  /// Returns whether a file with this name in the directory would apply.
+  static boolean isIncluded(String name) {
+    return name.endsWith(EXTENSION) && !name.startsWith(".") && !name.contains("/");
+  }
+
+  /// Like [#list(Path, Consumer)], with further files that take the places of their names.
+  static List<Path> list(Path directory, Map<String, Path> candidates, Consumer<String> warnings) {
+    var byEntry = new TreeMap<Path, Path>();
+    list(directory, warnings).forEach(entry -> byEntry.put(entry, entry));
+    candidates.forEach((name, file) -> byEntry.put(directory.resolve(name), file));
+    return List.copyOf(byEntry.values());
+  }
+
   /// Returns the files in the order in which they apply, or none if the directory does not exist.
   /// Hidden entries are skipped, because editors and Kubernetes create them.
   ///
   /// @param warnings receives a line for each other entry that is skipped
   /// @throws ConfigException if the directory cannot be read
-  static List<Path> list(Path directory, Consumer<String> warnings) {
+  private static List<Path> list(Path directory, Consumer<String> warnings) {
     List<Path> entries;
     try (Stream<Path> all = Files.list(directory)) {
       entries =

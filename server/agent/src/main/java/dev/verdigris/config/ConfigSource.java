@@ -65,11 +65,29 @@ public record ConfigSource(
 
   /// Does the same as [#read()] for a server with other components than the standard ones.
   public Config read(ConfigSchema schema) {
+    return read(schema, Map.of());
+  }
+
+  /// Reads the configuration as it would be with `candidate` in the [directory][#directory].
+  ///
+  /// @param name the name under which it would be installed, in place of a present file of that name
+  /// @throws ConfigException also if the candidate has an unknown key, which is otherwise a warning
+  public Config readWith(Path candidate, String name) {
+    if (!ConfigDirectory.isIncluded(name)) {
+      throw new ConfigException(
+          "a node would ignore the file "
+              + name
+              + "; specify its final name with --as, such as 50-fleet.toml, without a directory");
+    }
+    return read(ConfigSchema.DEFAULT, Map.of(name, candidate));
+  }
+
+  private Config read(ConfigSchema schema, Map<String, Path> candidates) {
     if (file == null) {
       return parse(schema, text, "the configuration");
     }
     try {
-      return parse(schema, TextFile.readUtf8(file), file.toString());
+      return parse(schema, TextFile.readUtf8(file), file.toString(), candidates);
     } catch (TextFileException failure) {
       throw ConfigDirectory.unreadable(
           failure.getMessage() + "; specify another file with --config");
@@ -94,6 +112,12 @@ public record ConfigSource(
 
   /// Reads the configuration, using `contents` as the text of the file.
   Config parse(ConfigSchema schema, String contents, String fileName) {
+    return parse(schema, contents, fileName, Map.of());
+  }
+
+  /// @param candidates files to read as if the directory had them, by their names there
+  private Config parse(
+      ConfigSchema schema, String contents, String fileName, Map<String, Path> candidates) {
     var settings = new Settings(schema, fileName);
     if (!contents.isEmpty()) { // avoids loading the TOML parser for a development node
       settings.addFile(toml(contents, fileName), fileName);
@@ -102,13 +126,18 @@ public record ConfigSource(
     var files = new ArrayList<Path>();
     if (file != null) {
       DefaultPaths.SYSTEM.describeIgnored(file).ifPresent(warnings::add);
-      files.addAll(ConfigDirectory.list(ConfigDirectory.of(file), warnings::add));
+      files.addAll(ConfigDirectory.list(ConfigDirectory.of(file), candidates, warnings::add));
     }
+    var mistakes = new ArrayList<Setting>();
     for (Path each : files) {
+      int unknownBefore = settings.unknown().size();
       try {
         settings.addFile(toml(TextFile.readUtf8(each), each.toString()), each.toString());
       } catch (TextFileException failure) {
         throw ConfigDirectory.unreadable(String.valueOf(failure.getMessage()));
+      }
+      if (candidates.containsValue(each)) {
+        mistakes.addAll(settings.unknown().subList(unknownBefore, settings.unknown().size()));
       }
     }
     defaults.forEach(option -> set(settings, option));
@@ -120,6 +149,7 @@ public record ConfigSource(
     files.addAll(new SecretFiles(settings).read());
     var values = new ParsedValues(settings);
     warnings.forEach(values::warn);
+    mistakes.forEach(values::rejectUnknown);
     return new Config(schema, values, this, files);
   }
 

@@ -23,27 +23,35 @@ final class ParsedValues implements Values {
   ParsedValues(Settings settings) {
     this.settings = settings;
     problems.addAll(settings.problems());
-    for (Setting unknown : settings.unknown()) {
-      warn(
-          unknown.name()
-              + " ("
-              + unknown.origin()
-              + ") "
-              + IgnoredCorrosionKeys.reason(unknown.name())
-                  .map(reason -> "has no effect: " + reason)
-                  .orElseGet(
-                      () ->
-                          "is an unknown key and has no effect"
-                              + settings
-                                  .schema()
-                                  .suggestKey(unknown.name())
-                                  .map(key -> "; did you mean " + key + "?")
-                                  .orElse("")));
-    }
+    settings.unknown().forEach(unknown -> warn(describeUnknown(unknown)));
     for (Key<?> key : settings.schema().keys()) {
       instancesOf(key).forEach(this::check);
     }
     settings.schema().sections().forEach(section -> section.check(this));
+  }
+
+  private String describeUnknown(Setting unknown) {
+    return unknown.name()
+        + " ("
+        + unknown.origin()
+        + ") "
+        + IgnoredCorrosionKeys.reason(unknown.name())
+            .map(reason -> "has no effect: " + reason)
+            .orElseGet(
+                () ->
+                    "is an unknown key and has no effect"
+                        + settings
+                            .schema()
+                            .suggestKey(unknown.name())
+                            .map(key -> "; did you mean " + key + "?")
+                            .orElse(""));
+  }
+
+  /// Turns the warning about an unknown key into an error.
+  void rejectUnknown(Setting unknown) {
+    String problem = describeUnknown(unknown);
+    warnings.remove(problem);
+    reject(unknown, problem);
   }
 
   /// Returns every instance of a key, whether set or not: one for each table that its wildcard

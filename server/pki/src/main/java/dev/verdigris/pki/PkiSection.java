@@ -12,6 +12,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// The `[pki]` configuration section, which `verdigris init` and `verdigris join` write.
 public final class PkiSection implements ComponentType<PkiConfig> {
@@ -50,7 +51,12 @@ public final class PkiSection implements ComponentType<PkiConfig> {
 
   @Override
   public void check(Values values) {
-    if (values.has("pki")) {
+    boolean hasOnlyOptions =
+        Stream.of(DIRECTORY, SIGNER, BIND_ADDR).noneMatch(values::isSet)
+            && (values.isSet(JOIN_TOKEN_FILE) || values.isSet(LIFETIME));
+    if (hasOnlyOptions) { // as in a machine image, whose node runs before it has joined
+      values.warn("[pki] has no effect until `verdigris init` or `verdigris join` has run");
+    } else if (values.has("pki")) {
       values.require(DIRECTORY);
       values.require(SIGNER);
     }
