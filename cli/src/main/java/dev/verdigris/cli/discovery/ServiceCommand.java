@@ -96,11 +96,13 @@ public final class ServiceCommand extends CommandGroup {
       @Option(
               names = "--all",
               description = "Remove the failed node given by --node, with all its instances.")
-          boolean all) {
+          boolean all,
+      @Option(names = "--if-exists", description = "Succeed if there is no instance with this ID.")
+          boolean ifExists) {
     if (all && id == null && node != null) {
       send(new ServiceRequest.RemoveNode(node));
     } else if (!all && id != null) {
-      send(new ServiceRequest.Deregister(Objects.requireNonNullElse(node, ""), id));
+      send(new ServiceRequest.Deregister(Objects.requireNonNullElse(node, ""), id, ifExists));
     } else {
       throw usageError("deregister", "Specify either an ID, or --node with --all");
     }

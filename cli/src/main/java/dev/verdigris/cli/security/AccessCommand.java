@@ -49,7 +49,11 @@ public final class AccessCommand extends CommandGroup {
                       + " passwords remain valid.")
           @Nullable String user)
       throws IOException {
-    PasswordHash hash = readPasswordHash(user == null ? null : existingPasswordHash(user));
+    PasswordHash existing = user == null ? null : existingPasswordHash(user);
+    PasswordHash hash =
+        existing == null
+            ? readPasswordHash(null, PasswordHash.ITERATIONS)
+            : readPasswordHash(existing.salt(), existing.iterations());
     printLine(hash.text());
     printHint(
         "Add this hash to the user's `passwords` in [[access.users]], then run `verdigris"
@@ -72,14 +76,14 @@ public final class AccessCommand extends CommandGroup {
 
   /// Prompts for a password and hashes it.
   ///
-  /// @param existing a hash whose salt and iteration count to reuse
-  static PasswordHash readPasswordHash(@Nullable PasswordHash existing) throws IOException {
+  /// @param salt in Base64; null for a new one
+  static PasswordHash readPasswordHash(@Nullable String salt, int iterations) throws IOException {
     String password = readPassword();
     try {
-      return existing == null
-          ? PasswordHash.of(password, randomBytes(PasswordHash.SALT_BYTES), PasswordHash.ITERATIONS)
-          : PasswordHash.of(
-              password, Base64.getDecoder().decode(existing.salt()), existing.iterations());
+      return PasswordHash.of(
+          password,
+          salt == null ? randomBytes(PasswordHash.SALT_BYTES) : Base64.getDecoder().decode(salt),
+          iterations);
     } catch (IllegalArgumentException invalid) {
       throw new CommandFailedException(String.valueOf(invalid.getMessage()));
     }

@@ -1,19 +1,28 @@
 package dev.verdigris.cli.security;
 
+import dev.verdigris.access.PasswordHash;
 import dev.verdigris.access.TokenHash;
 import dev.verdigris.access.User;
+import dev.verdigris.admin.AdminHandler;
+import dev.verdigris.admin.BasicCommand;
+import dev.verdigris.admin.ProblemReply;
 import dev.verdigris.agent.users.UserReply;
 import dev.verdigris.agent.users.UserRequest;
 import dev.verdigris.cli.output.PrettyJson;
+import dev.verdigris.cli.support.CommandFailedException;
 import dev.verdigris.cli.support.CommandGroup;
 import dev.verdigris.client.AdminClient;
+import dev.verdigris.node.status.ProblemCode;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -26,6 +35,9 @@ import picocli.CommandLine.Parameters;
 public final class UserCommand extends CommandGroup {
   private static final UserRequest.Changes NO_CHANGES =
       new UserRequest.Changes(null, null, null, null, false, null, null, null, null);
+
+  private static final Duration CATCH_UP_WAIT = Duration.ofMinutes(1);
+  private static final Duration CATCH_UP_POLL = Duration.ofMillis(200);
 
   UserCommand() {}
 
@@ -104,7 +116,13 @@ public final class UserCommand extends CommandGroup {
           "Create a user on all nodes. Prints a token, unless another credential is given.")
   void add(
       @Parameters(paramLabel = "NAME", description = "Name of the user.") String name,
-      @Mixin UserOptions options)
+      @Mixin UserOptions options,
+      @Option(
+              names = "--or-update",
+              description =
+                  "If the user exists, give it exactly this role, these grants and this policy, and"
+                      + " add the credentials that it lacks. No token is generated then.")
+          boolean updates)
       throws IOException {
     if (options.role == null && !options.hasPolicy()) {
       throw usageError("add", "Specify --services, --policy, or --role with read, write or admin");
@@ -114,14 +132,56 @@ public final class UserCommand extends CommandGroup {
       options.role = options.write == null ? "read" : "write";
       options.read = options.read == null ? List.of() : options.read;
     }
+    UserReply existing = updates ? findWhenCaughtUp(name) : null;
+    if (existing != null) {
+      update(existing, options);
+      return;
+    }
     boolean isAnonymous = name.equals(User.ANONYMOUS) && options.hasPolicy();
     options.token |=
         !options.password
             && options.certificate == null
             && options.tokenFile == null
             && !isAnonymous;
-    submit(options, false, false, null, changes -> new UserRequest.Add(name, changes));
+    submit(options, false, false, null, null, changes -> new UserRequest.Add(name, changes));
     report("added user " + name, options.token);
+  }
+
+  /// Resets what the options omit, as for a new user. Credentials stay, because clients use them.
+  private void update(UserReply user, UserOptions options) throws IOException {
+    requireOneToken(options);
+    options.token = false;
+    options.register = Boolean.TRUE.equals(options.register);
+    boolean allTables = options.read == null && options.write == null;
+    change(user.name(), options, allTables, !options.hasPolicy(), null);
+    int tokens = find(user.name()).map(each -> each.tokens().size()).orElse(0);
+    if (tokens > user.tokens().size() && !user.tokens().isEmpty()) {
+      printNotice(
+          "the earlier tokens remain valid; remove each with `verdigris user set %s --revoke ID`: %s"
+              .formatted(user.name(), String.join(", ", user.tokens())));
+    }
+  }
+
+  private Optional<UserReply> find(String name) {
+    return fetch(new UserRequest.ListUsers(), UserReply::fromJson).stream()
+        .filter(each -> each.name().equals(name))
+        .findFirst();
+  }
+
+  /// A node that has just joined lacks the users. One that it added would replace the cluster's.
+  private @Nullable UserReply findWhenCaughtUp(String name) {
+    long start = System.nanoTime();
+    while (fetch(BasicCommand.PROBLEMS, ProblemReply::fromJson).stream()
+        .anyMatch(each -> each.code().equals(ProblemCode.NOT_CAUGHT_UP.code()))) {
+      if (System.nanoTime() - start > CATCH_UP_WAIT.toNanos()) {
+        throw new CommandFailedException(
+            "this node has not caught up with its peers, so it cannot tell whether the user "
+                + name
+                + " exists; run the command on another node, or again later");
+      }
+      LockSupport.parkNanos(CATCH_UP_POLL.toNanos());
+    }
+    return find(name).orElse(null);
   }
 
   @Command(name = "set", description = "Change the role, grants, policy or credentials of a user.")
@@ -144,20 +204,45 @@ public final class UserCommand extends CommandGroup {
                   "Remove a credential: a token's ID, a certificate's name, or `password`.")
           @Nullable String revoke)
       throws IOException {
-    submit(options, allTables, noPolicy, revoke, changes -> new UserRequest.Set(name, changes));
-    report("changed user " + name, options.token);
+    change(name, options, allTables, noPolicy, revoke);
   }
 
-  private void submit(
+  private void change(
+      String name,
+      UserOptions options,
+      boolean allTables,
+      boolean noPolicy,
+      @Nullable String revoke)
+      throws IOException {
+    // With the same salt, the same password has the same hash, and is no change.
+    String salt = options.password ? find(name).map(UserReply::passwordSalt).orElse(null) : null;
+    if (submit(
+        options,
+        allTables,
+        noPolicy,
+        revoke,
+        salt,
+        changes -> new UserRequest.Set(name, changes))) {
+      report("changed user " + name, options.token);
+    }
+  }
+
+  private void requireOneToken(UserOptions options) {
+    if (options.token && options.tokenFile != null) {
+      throw usageError("Specify either --token or --token-file");
+    }
+  }
+
+  /// Returns whether the request has changed anything.
+  private boolean submit(
       UserOptions options,
       boolean allTables,
       boolean noPolicy,
       @Nullable String revoke,
+      @Nullable String salt,
       Function<UserRequest.Changes, UserRequest> request)
       throws IOException {
-    if (options.token && options.tokenFile != null) {
-      throw usageError("Specify either --token or --token-file");
-    }
+    requireOneToken(options);
     String token = options.token ? AccessCommand.newToken() : null;
     String secret = options.tokenFile == null ? token : PolicyFiles.readToken(options.tokenFile);
     String policy =
@@ -172,7 +257,9 @@ public final class UserCommand extends CommandGroup {
             options.write,
             allTables,
             secret == null ? null : TokenHash.of(secret).text(),
-            options.password ? AccessCommand.readPasswordHash(null).text() : null,
+            options.password
+                ? AccessCommand.readPasswordHash(salt, PasswordHash.ITERATIONS).text()
+                : null,
             options.certificate,
             revoke,
             policy,
@@ -180,16 +267,26 @@ public final class UserCommand extends CommandGroup {
     if (changes.equals(NO_CHANGES)) {
       throw usageError("set", "Specify what to change, such as --role or --token");
     }
+    var lines = new ArrayList<String>();
     try (AdminClient admin = target().admin()) {
-      request.apply(changes).send(admin, this::printNotice, _ -> {});
+      request.apply(changes).send(admin, lines::add, _ -> {});
     }
+    lines.forEach(this::printNotice);
     if (token != null) {
       printLine(token);
     }
+    return !lines.contains(AdminHandler.UNCHANGED);
   }
 
   @Command(name = "remove", description = "Remove a user, and close their streams and connections.")
-  void remove(@Parameters(paramLabel = "NAME", description = "Name of the user.") String name) {
+  void remove(
+      @Parameters(paramLabel = "NAME", description = "Name of the user.") String name,
+      @Option(names = "--if-exists", description = "Succeed if there is no such user.")
+          boolean ifExists) {
+    if (ifExists && findWhenCaughtUp(name) == null) {
+      printNotice(AdminHandler.UNCHANGED);
+      return;
+    }
     ask(new UserRequest.Remove(name));
     report("removed user " + name, false);
   }

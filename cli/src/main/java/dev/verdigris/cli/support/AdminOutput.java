@@ -1,5 +1,6 @@
 package dev.verdigris.cli.support;
 
+import dev.verdigris.admin.AdminHandler;
 import dev.verdigris.cli.output.InfoLine;
 import dev.verdigris.cli.output.PrettyJson;
 import dev.verdigris.client.AdminClient;
@@ -33,7 +34,11 @@ public final class AdminOutput implements AdminClient.Replies {
 
   @Override
   public void log(String message) {
-    if (isCorrosionCompat) {
+    if (message.equals(
+        AdminHandler.UNCHANGED)) { // scripts find it in the same place for all commands
+      err.println(message);
+      err.flush();
+    } else if (isCorrosionCompat) {
       InfoLine.print(out, "corrosion::admin", message);
     } else {
       pendingMessages.add(message);

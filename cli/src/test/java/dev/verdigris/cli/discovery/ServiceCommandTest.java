@@ -84,6 +84,23 @@ class ServiceCommandTest {
     return cli.out();
   }
 
+  private static boolean changes(String line) {
+    var cli = new Cli();
+    assertThat(cli.execute(arguments("a", line))).as(cli.err()).isZero();
+    return cli.err().lines().noneMatch("Nothing changed."::equals);
+  }
+
+  @Test
+  void repeatedCommandReportsThatNothingChanged() {
+    assertThat(changes("register --name again --port 80 --ttl 1h")).isTrue();
+    assertThat(changes("register --name again --port 80 --ttl 1h")).isFalse();
+    assertThat(changes("register --name again --port 80 --ttl 2h")).isTrue();
+    assertThat(changes("register --name again --port 80")).isTrue();
+    assertThat(changes("deregister again --if-exists")).isTrue();
+    assertThat(changes("deregister again --if-exists")).isFalse();
+    assertThat(new Cli().execute(arguments("a", "deregister again"))).isOne();
+  }
+
   @Test
   void listsServiceFromTheConfiguration() {
     assertThat(run("list db"))

@@ -113,6 +113,43 @@ class UserCommandTest {
   }
 
   @Test
+  void addOrUpdateMakesTheUserMatchItsOptionsAndCanBeRepeated() throws Exception {
+    Files.writeString(
+        directory.resolve("c.toml"),
+        """
+        db.path = '%1$s/state.db'
+        api.bind_addr = '127.0.0.1:0'
+        gossip = { bind_addr = '127.0.0.1:0', plaintext = true }
+        admin.uds_path = '%1$s/admin.sock'
+        access.required = true
+        """
+            .formatted(directory));
+    String token = "--token-file=" + Files.writeString(directory.resolve("token"), "a".repeat(32));
+    try (var _ = Agent.start(Config.load(directory.resolve("c.toml"), Map.of()))) {
+      String[] limited = {"user", "add", "app", "--or-update", "--services=app", "--register"};
+      assertThat(succeed(limited)).startsWith("verdigris_");
+      String before = succeed("user", "list", "--json");
+      assertThat(succeed(limited)).isEmpty();
+      assertThat(cli.err()).isEqualTo("Nothing changed.\n");
+      assertThat(succeed("user", "list", "--json")).isEqualTo(before);
+
+      succeed("user", "add", "app", "--or-update", "--role=write", token);
+      assertThat(cli.err()).contains("changed user app", "earlier tokens remain valid");
+      assertThat(succeed("user", "list", "--json"))
+          .contains("\"write\",", "\"register\": false", "\"read\": null", "\"policy\": null");
+      succeed("user", "set", "app", "--role=write", token);
+      assertThat(cli.err()).isEqualTo("Nothing changed.\n");
+      assertThat(fail("user", "add", "other", "--or-update", "--role=read", token))
+          .contains("already has this token");
+
+      succeed("user", "remove", "app", "--if-exists");
+      assertThat(cli.err()).contains("removed user app");
+      succeed("user", "remove", "app", "--if-exists");
+      assertThat(cli.err()).isEqualTo("Nothing changed.\n");
+    }
+  }
+
+  @Test
   void errorDoesNotRepeatPasswordOfUrl() {
     assertThat(cli.execute("--api-addr", "http://me:hunter2@127.0.0.1:1", "query", "SELECT 1"))
         .isNotZero();

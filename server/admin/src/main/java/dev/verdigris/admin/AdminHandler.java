@@ -7,10 +7,17 @@ import org.jspecify.annotations.Nullable;
 /// Executes admin requests of one type.
 @FunctionalInterface
 public interface AdminHandler<R extends AdminRequest> {
+  /// The line by which a script tells that a set-up command has found everything as requested.
+  String UNCHANGED = "Nothing changed.";
+
   /// Sends the replies to a request, in order.
   interface Replies {
     /// Sends a line for the operator.
     void log(String message) throws IOException;
+
+    default void reportUnchanged() throws IOException {
+      log(UNCHANGED);
+    }
 
     /// Sends a value that consists of maps with string keys, lists, strings, numbers, booleans and
     /// null.

@@ -78,6 +78,8 @@ record PkiOperations(ManagedNode node, NodePki pki) {
             node.becomeSigner(root(authority));
           }
           node.sync().synchronize(true);
+        } else {
+          replies.reportUnchanged();
         }
         replies.log("this node is a signer at " + node.signerAddress());
       }

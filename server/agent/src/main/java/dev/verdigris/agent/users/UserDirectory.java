@@ -35,9 +35,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -237,7 +239,10 @@ public final class UserDirectory implements AutoCloseable {
       }
       case UserRequest.Set(var name, var fields) -> {
         requireNotConfigured(name);
-        update(List.of(name), users -> users.set(name, fields));
+        if (!update(List.of(name), users -> users.set(name, fields))) {
+          replies.reportUnchanged();
+          return;
+        }
         LOG.log(Level.INFO, "changed a cluster user name={0}", name);
         if (fields.revoke() == null && fields.token() == null && fields.password() == null) {
           warnAbout(name, fields, replies);
@@ -265,20 +270,25 @@ public final class UserDirectory implements AutoCloseable {
     }
   }
 
-  private void update(List<String> names, Consumer<UserRecords> edit) {
+  /// Returns whether the edit has changed any record.
+  private boolean update(List<String> names, Consumer<UserRecords> edit) {
     var revoked = new HashSet<String>();
+    var hasChanged = new AtomicBoolean();
     records.update(
         UserRecords.SPACE,
         stored -> {
           var users = new UserRecords(stored, nodeName);
           names.forEach(name -> revoked.addAll(users.fingerprints(name).keySet()));
+          var before = new TreeMap<>(stored);
           edit.accept(users);
+          hasChanged.set(!before.equals(stored));
           names.forEach(name -> revoked.removeAll(users.fingerprints(name).keySet()));
         });
     load(); // The change is in effect on this node when the command returns.
     if (!revoked.isEmpty()) {
       records.update(REVOKED, all -> addRevoked(all, revoked));
     }
+    return hasChanged.get();
   }
 
   private static void addRevoked(Map<String, String> all, Set<String> fingerprints) {
@@ -399,6 +409,7 @@ public final class UserDirectory implements AutoCloseable {
         grants == null ? null : grants.read(),
         grants == null ? null : grants.write(),
         !user.passwords().isEmpty(),
+        user.passwords().isEmpty() ? null : user.passwords().getFirst().salt(),
         user.tokens().stream().map(UserRecords::idOf).toList(),
         expiry == null ? null : expiry.toString(),
         user.certificates(),

@@ -169,9 +169,11 @@ final class UserRecords {
         : new Origin(item, null, null);
   }
 
+  /// Keeps the origin of a value that is repeated, so that a script that runs again writes nothing.
   private void put(String id, String property, String value) {
-    records.put(id + property, value);
-    putOrigin(id, property, value);
+    if (!value.equals(records.put(id + property, value))) {
+      putOrigin(id, property, value);
+    }
   }
 
   private void putOrigin(String id, String property, String value) {
@@ -223,7 +225,7 @@ final class UserRecords {
     }
     if (records.containsKey(NAME + name)) {
       throw new IllegalArgumentException(
-          "the user " + name + " exists; change it with `verdigris user set`");
+          "the user " + name + " exists; change it with `verdigris user set`, or add --or-update");
     }
     if (changes.role() == null) {
       throw new IllegalArgumentException("a new user needs a role: read, write or admin");
@@ -239,18 +241,15 @@ final class UserRecords {
     String id = accountOf(name);
     setPermissions(id, changes);
     setPolicy(id, changes);
-    if (changes.register() != null) {
+    if (changes.register() != null
+        && changes.register() != Boolean.parseBoolean(records.get(id + "register"))) {
       put(id, "register", changes.register().toString());
     }
     if (changes.revoke() != null) {
       revoke(name, changes.revoke());
     }
     if (changes.token() != null) {
-      TokenHash token = TokenHash.parse(changes.token());
-      if (records.containsValue(token.text())) {
-        throw new IllegalArgumentException("a user already has this token");
-      }
-      put(id, "token/" + UUID.randomUUID(), token.text());
+      addToken(id, TokenHash.parse(changes.token()).text());
     }
     if (changes.password() != null) {
       put(id, "password", PasswordHash.parse(changes.password()).text());
@@ -264,6 +263,18 @@ final class UserRecords {
               + RECORDS_MAX
               + " user records is reached; remove unused users or tokens");
     }
+  }
+
+  /// Ignores an account that has lost its name, because two nodes have added the user concurrently.
+  private void addToken(String id, String hash) {
+    if (tokens(id).containsValue(hash)) {
+      return;
+    }
+    if (records.containsValue(hash)
+        && names().stream().anyMatch(name -> tokens(accountOf(name)).containsValue(hash))) {
+      throw new IllegalArgumentException("a user already has this token");
+    }
+    put(id, "token/" + UUID.randomUUID(), hash);
   }
 
   /// Makes a user exactly as specified, or removes it. A user who already has just that token keeps

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// One user in the reply to [UserRequest.ListUsers].
 ///
 /// @param read null, like `write`, if the role applies to all tables
+/// @param passwordSalt in Base64, as every client gets it at a login; null without a password
 /// @param tokens their IDs
 /// @param policy its rules in HCL; null if the user has none
 /// @param influenceOnAllServices why the user can influence every service, or null
@@ -26,6 +27,7 @@ public record UserReply(
     @Nullable List<String> read,
     @Nullable List<String> write,
     boolean hasPassword,
+    @Nullable String passwordSalt,
     List<String> tokens,
     @Nullable String tokensExpire,
     List<String> certificates,
@@ -42,6 +44,7 @@ public record UserReply(
         textsOrNull(json, "read"),
         textsOrNull(json, "write"),
         flag(json, "password"),
+        textOrNull(json, "password_salt"),
         texts(json, "tokens"),
         textOrNull(json, "tokens_expire"),
         texts(json, "certificates"),
@@ -59,6 +62,7 @@ public record UserReply(
     json.put("read", read);
     json.put("write", write);
     json.put("password", hasPassword);
+    json.putIfPresent("password_salt", passwordSalt);
     json.put("tokens", tokens);
     json.put("tokens_expire", tokensExpire);
     json.put("certificates", certificates);

@@ -27,6 +27,7 @@ import java.io.IOException;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Executes a [ServiceRequest]. Thread-safe.
@@ -52,11 +53,16 @@ public final class ServiceCommands implements AdminHandler<ServiceRequest> {
         if (definitions.equals(Definitions.NONE)) {
           throw new InvalidDefinitionException("the document defines no service and no check");
         }
+        Definitions before = registry.registeredByClients();
         audited.register(
             catalog.localNode(),
             definitions.services().stream().map(ServiceDefinition::service).toList(),
             () -> registry.registerAll(definitions));
-        definitions.checks().forEach(audited::recordCheck);
+        if (isSame(before, registry.registeredByClients())) {
+          replies.reportUnchanged();
+        } else {
+          definitions.checks().forEach(audited::recordCheck);
+        }
         for (ServiceDefinition each : definitions.services()) {
           replies.log("registered service " + each.service().id() + " on node " + self);
         }
@@ -64,11 +70,15 @@ public final class ServiceCommands implements AdminHandler<ServiceRequest> {
           replies.log("registered check " + each.id() + " on node " + self);
         }
       }
-      case ServiceRequest.Deregister(var node, var id) -> {
+      case ServiceRequest.Deregister(var node, var id, var ifExists) -> {
         String owner = node.isEmpty() ? self : node;
         try {
           audited.deregister(owner, id);
         } catch (RegistryException rejection) {
+          if (ifExists && rejection.reason() == Reason.NOT_FOUND) {
+            replies.reportUnchanged();
+            return;
+          }
           throw node.isEmpty() ? withOwners(rejection, id) : rejection;
         }
         replies.log("deregistered service " + id + " on node " + owner);
@@ -103,6 +113,11 @@ public final class ServiceCommands implements AdminHandler<ServiceRequest> {
         replies.log("node " + self + " has withdrawn its instances and is shutting down");
       }
     }
+  }
+
+  private static boolean isSame(Definitions one, Definitions other) {
+    return Set.copyOf(one.services()).equals(Set.copyOf(other.services()))
+        && Set.copyOf(one.checks()).equals(Set.copyOf(other.checks()));
   }
 
   /// Adds the nodes that have an instance with this ID to the message that this node has none.

@@ -13,7 +13,12 @@ public sealed interface ServiceRequest extends AdminRequest {
   record Register(Object document) implements ServiceRequest {}
 
   /// @param node empty for the node that receives the request
-  record Deregister(String node, String id) implements ServiceRequest {}
+  /// @param ifExists whether an unknown instance is no error
+  record Deregister(String node, String id, boolean ifExists) implements ServiceRequest {
+    public Deregister(String node, String id) {
+      this(node, id, false);
+    }
+  }
 
   /// Removes a failed or external node.
   record RemoveNode(String node) implements ServiceRequest {}
@@ -40,7 +45,8 @@ public sealed interface ServiceRequest extends AdminRequest {
     Map<String, Object> command =
         switch (this) {
           case Register(var document) -> Map.of("Register", document);
-          case Deregister(var node, var id) -> Map.of("Deregister", Map.of("node", node, "id", id));
+          case Deregister(var node, var id, var ifExists) ->
+              Map.of("Deregister", Map.of("node", node, "id", id, "if_exists", ifExists));
           case RemoveNode(var node) -> Map.of("RemoveNode", Map.of("node", node));
           case Maintenance(var id, var enable, var reason) ->
               Map.of("Maintenance", Map.of("id", id, "enable", enable, "reason", reason));
@@ -62,7 +68,8 @@ public sealed interface ServiceRequest extends AdminRequest {
     RequestArguments fields = command.arguments();
     return switch (command.name()) {
       case "Register" -> new Register(fields.fields());
-      case "Deregister" -> new Deregister(fields.asText("node"), fields.asText("id"));
+      case "Deregister" ->
+          new Deregister(fields.asText("node"), fields.asText("id"), fields.flag("if_exists"));
       case "RemoveNode" -> new RemoveNode(fields.asText("node"));
       case "Maintenance" ->
           fields.get("enable") instanceof Boolean enable
