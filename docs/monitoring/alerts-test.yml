@@ -169,6 +169,26 @@ tests:
             value: 1
   - interval: 1m
     input_series:
+      - series: verdigris_problem{code="no_signer", instance="a", job="v"}
+        values: 0x10 1x20
+      - series: verdigris_pki_certificate_remaining_seconds{instance="a", job="v"}
+        values: 432000x30
+      - series: verdigris_pki_certificate_remaining_seconds{instance="b", job="v"}
+        values: 60x30
+    alert_rule_test:
+      - alertname: VerdigrisNoSigner
+        eval_time: 10m
+      - alertname: VerdigrisOtherProblem
+        eval_time: 20m
+      - alertname: VerdigrisNoSigner
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: { severity: critical, job: v }
+            exp_annotations:
+              summary: Nodes reach no signer, and the first certificate expires in 5d 0h 0m 0s
+              description: "Hosts cannot join, and certificates are not renewed. Start a signer, or run `verdigris ca add-signer --ca-key FILE` on any node."
+  - interval: 1m
+    input_series:
       - series: verdigris_recently_discarded_writes{instance="a", job="v"}
         values: 0x10 3x60 0x30
     promql_expr_test:

@@ -90,7 +90,7 @@ groups:
           description: "Its writes do not replicate. `verdigris doctor` lists the unreachable peers."
 
       - alert: VerdigrisOtherProblem
-        expr: verdigris_problem{code!~"corrupt_database|divergence|writer_stalled|event_loop_stalled|duplicate_actor|parked_versions|not_caught_up|isolated|disk_failing|disk_nearly_full|template_failing"} == 1
+        expr: verdigris_problem{code!~"corrupt_database|divergence|writer_stalled|event_loop_stalled|duplicate_actor|parked_versions|not_caught_up|isolated|disk_failing|disk_nearly_full|template_failing|no_signer"} == 1
         for: 5m
         labels:
           severity: warning
@@ -115,6 +115,15 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has {{ $value | humanize1024 }}B free on its database disk"
           description: "Writes fail when the disk is full. Free some space or enlarge the disk. No restart is needed."
+
+      - alert: VerdigrisNoSigner
+        expr: min by (job) (verdigris_pki_certificate_remaining_seconds and on (instance, job) verdigris_problem{code="no_signer"} == 1)
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Nodes reach no signer, and the first certificate expires in {{ $value | humanizeDuration }}"
+          description: "Hosts cannot join, and certificates are not renewed. Start a signer, or run `verdigris ca add-signer --ca-key FILE` on any node."
 
       - alert: VerdigrisRenewalFails
         expr: increase(verdigris_pki_renewals_failed_total[30m]) > 0

@@ -90,8 +90,9 @@ class Cluster:
         hosts = self.running
         for host in hosts:
             host.await_ready()
+        has_signer = any((host.pki / "signer.pem").exists() for host in hosts)
         for host in hosts:
-            await_equal(partial(_peers_and_problems, host), (len(hosts) - 1, []))
+            await_equal(partial(_peers_and_problems, host, has_signer), (len(hosts) - 1, []))
             await_equal(partial(host.lookup, SERVICE), sorted(each.ip for each in hosts))
 
     def await_column(self, query: str, expected: object) -> None:
@@ -100,9 +101,12 @@ class Cluster:
             await_equal(partial(host.column, query), expected)
 
 
-def _peers_and_problems(host: Host) -> tuple[int, list[str]]:
+def _peers_and_problems(host: Host, has_signer: bool) -> tuple[int, list[str]]:
+    """Leaves out the problem that is right while the test has stopped all signers."""
     health = host.health()
-    return health["members"], [problem["message"] for problem in health["problems"]]
+    return health["members"], [
+        each["message"] for each in health["problems"] if has_signer or each["code"] != "no_signer"
+    ]
 
 
 @contextmanager

@@ -83,6 +83,12 @@ final class ProblemChecks {
               "remove the cause on this node, then run `verdigris reload` if the problem remains"
                   + " (docs/reference/schema.md)");
       case CERTIFICATE_EXPIRING -> fault(text, "replace it (docs/operations/certificates.md)");
+      case NO_SIGNER ->
+          fault(
+              text,
+              "start a signer and allow TCP to its gossip port; if all signers are lost, run"
+                  + " `verdigris ca add-signer --ca-key FILE` on any node"
+                  + " (docs/operations/certificates.md)");
       case OUTDATED_PEER -> fault(text, "see docs/operations/upgrade.md");
       case INBOUND_BLOCKED ->
           fault(

@@ -46,6 +46,15 @@ public final class TcpPort {
     void accept(Socket socket, InputStream consumed) throws IOException;
   }
 
+  /// Serves the connections that are no tunnels while no [Service] shares the port.
+  @FunctionalInterface
+  public interface Fallback {
+    /// Called on a virtual thread. The connection counts as unauthenticated, and is closed afterwards.
+    ///
+    /// @param consumed the bytes that were already read from it
+    void serve(Socket socket, InputStream consumed) throws IOException;
+  }
+
   private record Listener(ServerSocketChannel socket, InetSocketAddress address, Thread thread) {}
 
   private final TransportContext context;
@@ -58,6 +67,7 @@ public final class TcpPort {
   private @Nullable Listener listener; // guarded by this
   private volatile boolean acceptsTunnels;
   private volatile @Nullable Service service;
+  private volatile @Nullable Fallback fallback;
 
   TcpPort(TransportContext context, Listeners udp) {
     this.context = context;
@@ -109,6 +119,11 @@ public final class TcpPort {
       }
     }
     return () -> service = null;
+  }
+
+  /// Sets or removes the fallback. Unlike [#share], this neither opens the port nor reserves it.
+  public void setFallback(@Nullable Fallback next) {
+    fallback = next;
   }
 
   /// Stops listening if another listener of this node needs the port for `address`.
@@ -197,10 +212,15 @@ public final class TcpPort {
         startTunnel(connection, host, udpSocket);
         return;
       }
-      if (first != Tunnel.FIRST_BYTE && first >= 0 && other != null) {
-        unauthenticated.remove(connection); // the service has its own limits
-        other.accept(socket, new ByteArrayInputStream(new byte[] {(byte) first}));
-        return;
+      if (first != Tunnel.FIRST_BYTE && first >= 0) {
+        var consumed = new ByteArrayInputStream(new byte[] {(byte) first});
+        if (other != null) {
+          unauthenticated.remove(connection); // the service has its own limits
+          other.accept(socket, consumed);
+          return;
+        } else if (fallback instanceof Fallback last) {
+          last.serve(socket, consumed);
+        }
       }
     } catch (IOException | ChannelException _) {
       // The client was silent or has gone.

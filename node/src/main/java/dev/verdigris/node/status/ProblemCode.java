@@ -41,6 +41,8 @@ public enum ProblemCode {
   /// A certificate that a listener presents or trusts expires soon, or has expired. The certificates of
   /// all nodes often expire together, so this must not take a node out of service.
   CERTIFICATE_EXPIRING(false),
+  /// No signer is up, or none renews this node's certificate.
+  NO_SIGNER(false),
   /// Another live node has this node's name in the discovery catalog.
   DUPLICATE_NODE_NAME(false),
   /// A file with service definitions cannot be applied.

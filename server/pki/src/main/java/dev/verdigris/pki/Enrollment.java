@@ -23,8 +23,10 @@ import java.util.function.Predicate;
 /// are never sent.
 public final class Enrollment {
   public static final String REVOKED =
-      "this host's node was revoked; add --force to `verdigris join` to join as a new node. On"
-          + " Kubernetes, delete the pod's volume or host directory, and then the pod";
+      "this host's node was revoked; add --force to `verdigris join` to join as a new node"
+          + (System.getenv("KUBERNETES_SERVICE_HOST") == null
+              ? ", and --name if another host has replaced it under the same name"
+              : ". On Kubernetes, delete the pod's volume or host directory, and then the pod");
 
   static final Duration AUTHORITY_LIFETIME = Duration.ofDays(20 * 365);
 

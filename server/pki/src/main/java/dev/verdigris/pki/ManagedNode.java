@@ -49,12 +49,16 @@ final class ManagedNode implements AutoCloseable {
   /// same information, and the request costs more CPU time than any other step of the start.
   private static final Duration CATCH_UP_WAIT = Duration.ofSeconds(3);
 
+  private static final Duration WATCH_INTERVAL = Duration.ofSeconds(5);
+
   private static final String REVOKED =
       "this node was revoked and accepts no writes" + Signer.REJOIN;
 
   private final NodeContext node;
   private final NodePki pki;
   private final RecordSync sync;
+  private final SignerRelay relay;
+  private final SignerWatch watch = new SignerWatch();
   private final Supplier<PkiConfig> config;
   private final LongAdder rejections;
   private final Runnable shutdown;
@@ -67,6 +71,10 @@ final class ManagedNode implements AutoCloseable {
   private @Nullable Long lastStatusNanos; // likewise, as are the next two fields
   private long lastRunningVersion;
   private boolean mayBePartitioned;
+
+  /// The versions of the members and of the records that [#watch] has seen. Confined to its task.
+  private List<Long> watchedVersions = List.of();
+
   private volatile List<NodeProblem> clusterIdProblem = List.of();
 
   /// Since when another cluster has had the addresses of this unattended node's signers.
@@ -93,9 +101,11 @@ final class ManagedNode implements AutoCloseable {
     this.own = files.loadNode();
     Enrollment.subjectOf(files, own.certificate());
     this.sync = new RecordSync(node, pki, this);
+    this.relay =
+        new SignerRelay(() -> pki.roster().runningSigners(pki.currentPin(), subject().id()));
   }
 
-  /// Starts two tasks, so that an unreachable signer does not delay revocations.
+  /// Starts separate tasks, so that an unreachable signer does not delay revocations.
   void start() throws IOException, PkiException, TlsException {
     if (mustStop()) {
       throw new PkiException(Enrollment.REVOKED);
@@ -121,6 +131,8 @@ final class ManagedNode implements AutoCloseable {
     rejectWritesIfRevoked();
     node.problems().addSource(this::problems);
     node.problems().addSource(() -> clusterIdProblem);
+    node.problems().addSource(() -> isRevoked() ? List.of() : watch.problems(Instant.now()));
+    node.gossipTcpPort().setFallback(relay);
     sync.start();
     tasks.add(
         repeat(
@@ -133,6 +145,25 @@ final class ManagedNode implements AutoCloseable {
               }
             }));
     tasks.add(repeat("revocations", sync::poll));
+    tasks.add(
+        node.scheduler()
+            .repeat("signer-watch", WATCH_INTERVAL, WATCH_INTERVAL, this::watchSigners));
+  }
+
+  /// Reads the roster only after a change, because its cost grows with the cluster.
+  private void watchSigners() {
+    List<Long> versions = List.of(pki.cluster().runningVersion(), sync.version());
+    if (isRevoked()
+        || !pki.cluster().isReady()
+        || (versions.equals(watchedVersions) && !watch.areAllDown())) {
+      return;
+    }
+    try {
+      watch.update(pki.roster(), entry(), Instant.now());
+      watchedVersions = versions;
+    } catch (TlsException | StoreException | SqliteException _) {
+      // The synchronization logs the same failure, and the next run tries again.
+    }
   }
 
   private synchronized void startSigner() throws IOException, PkiException {
@@ -142,7 +173,7 @@ final class ManagedNode implements AutoCloseable {
       InetSocketAddress bind =
           Objects.requireNonNullElse(
               config.get().bindAddress(), node.settings().gossip().addresses().bind());
-      server = new SignerServer(bind, node.gossipTcpPort(), created, rejections);
+      server = new SignerServer(bind, node.gossipTcpPort(), created, relay, rejections);
       signer = created;
     }
   }
@@ -370,6 +401,7 @@ final class ManagedNode implements AutoCloseable {
           RenewalSchedule.needsRenewal(certificate(), now) || !hasCurrentCertificate();
       if (!needsCertificate && !needsIntermediate()) {
         schedule.reset();
+        watch.clearFailedRenewal();
       } else if (schedule.mayAttempt(now)) {
         schedule.recordAttempt(now);
         try {
@@ -388,6 +420,8 @@ final class ManagedNode implements AutoCloseable {
         | StoreException
         | SqliteException failure) {
       failedRenewals.increment();
+      watch.recordFailedRenewal(
+          subject().name(), certificate().getNotAfter().toInstant(), failure.getMessage(), now);
       LOG.log(
           Level.WARNING,
           "cannot renew the node certificate; retrying valid_until={0} reason={1}",
@@ -521,6 +555,7 @@ final class ManagedNode implements AutoCloseable {
 
   @Override
   public void close() {
+    node.gossipTcpPort().setFallback(null);
     Optional.ofNullable(server).ifPresent(SignerServer::close);
     sync.stop();
     tasks.forEach(Scheduler.Task::close);

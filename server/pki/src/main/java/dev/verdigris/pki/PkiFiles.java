@@ -46,6 +46,11 @@ public record PkiFiles(Path directory) {
     return directory.resolve("cluster-id");
   }
 
+  /// Returns what identifies the host on which `init` or `join` last ran. The node does not read it.
+  public Path host() {
+    return directory.resolve("host");
+  }
+
   Credentials loadNode() throws TlsException {
     return Credentials.load(node(), node());
   }

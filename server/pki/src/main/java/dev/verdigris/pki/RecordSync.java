@@ -18,6 +18,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /// Exchanges rotations, revocations and this node's entry with the replicated records, and applies
@@ -38,6 +39,7 @@ final class RecordSync {
   private final NodePki pki;
   private final ManagedNode owner;
   private final Semaphore requests = new Semaphore(1);
+  private final AtomicLong version = new AtomicLong();
   private volatile Runnable removeListener = () -> {};
   private @Nullable String lastFailure; // confined to the thread that polls
   private final RevocationExchange exchange; // guarded by this, like the following fields
@@ -68,7 +70,13 @@ final class RecordSync {
 
   /// Makes the next [#poll] synchronize. Does not block.
   void request() {
+    version.incrementAndGet();
     requests.release();
+  }
+
+  /// Returns a number that changes whenever the records may have.
+  long version() {
+    return version.get();
   }
 
   void poll() {

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -63,6 +64,11 @@ final class Roster {
     return nodes;
   }
 
+  /// Returns those of [#nodes] that have this name, ignoring case.
+  List<Ledger.Entry> named(String name) {
+    return nodes.stream().filter(each -> each.subject().name().equalsIgnoreCase(name)).toList();
+  }
+
   /// Returns the addresses of the running members that have not reported their certificates, because
   /// they have just started or cannot write.
   Set<Endpoint> unreported() {
@@ -115,6 +121,14 @@ final class Roster {
         Comparator.comparing((Ledger.Entry each) -> !isReportedUp(each))
             .thenComparing(each -> !each.root().equals(root)));
     return signers;
+  }
+
+  /// Returns the addresses of the running signers other than `ownId`, in the order of [#signers].
+  List<Endpoint> runningSigners(String root, String ownId) {
+    return signers(root).stream()
+        .filter(each -> isReportedUp(each) && !each.id().equals(ownId))
+        .map(each -> Objects.requireNonNull(each.signer()))
+        .toList();
   }
 
   /// Returns this node and a few random running members, by their DNS names if they have any.

@@ -28,6 +28,12 @@ final class Signer {
 
   private static final int TOKEN_ADDRESSES = 5;
 
+  /// How long after its admission a node keeps its name although it is down: until its first start,
+  /// and afterwards, when it may be restarting with a snapshot or its final configuration.
+  static final Duration UNSTARTED_GRACE = Duration.ofMinutes(5);
+
+  static final Duration STARTED_GRACE = Duration.ofMinutes(1);
+
   /// @param serial see [CertificateAuthority#revokeNode]
   private record Revocation(String id, @Nullable BigInteger serial, Instant until) {}
 
@@ -276,7 +282,11 @@ final class Signer {
           pki.keys().certifySigner(tokenAuthority(request.secret()), subject, request.signerKey());
     }
     Roster roster = registry.roster();
-    claimName(applicant, token.replaces() || hasMoved(applicant, client, roster), roster);
+    boolean hasMoved = hasMoved(applicant, client, roster);
+    if (token.replaces() && !hasMoved) {
+      requireNoRecentNamesake(applicant, roster);
+    }
+    claimName(applicant, token.replaces() || hasMoved, roster);
     List<X509Certificate> chain = certify(subject, applicant.endpoint(), request.key());
     registry.add(entry(chain, applicant.endpoint().port()));
     registry.use(token);
@@ -292,8 +302,7 @@ final class Signer {
     } catch (PkiException _) {
       return false; // a new host
     }
-    return roster.nodes().stream()
-            .filter(each -> each.subject().name().equalsIgnoreCase(applicant.name()))
+    return roster.named(applicant.name()).stream()
             .allMatch(
                 each ->
                     each.subject().equals(previous)
@@ -301,19 +310,38 @@ final class Signer {
         && previous.name().equalsIgnoreCase(applicant.name());
   }
 
+  /// A node that was just admitted is not down: it is about to start. One with the applicant's address
+  /// is the same host, or has been replaced by it.
+  private void requireNoRecentNamesake(Applicant applicant, Roster roster) throws PkiException {
+    for (Ledger.Entry holder : roster.named(applicant.name())) {
+      Instant issued = holder.expires().minus(Lifetimes.ofCertificate(holder.id(), lifetime));
+      Duration grace = holder.actor().isEmpty() ? UNSTARTED_GRACE : STARTED_GRACE;
+      // The time is in the future if another signer's clock is ahead.
+      if (!holder.endpoint().equals(applicant.endpoint())
+          && !roster.isUp(holder)
+          && Duration.between(issued, clock.instant()).abs().compareTo(grace) < 0) {
+        throw new PkiException(
+            PkiException.Kind.DEFERRED,
+            "the node at %s was just admitted with the name %s, and may start until %s; if that is another host, choose another name with --name"
+                .formatted(holder.endpoint(), applicant.name(), issued.plus(grace)),
+            null);
+      }
+    }
+  }
+
   private void claimName(Applicant applicant, boolean replaces, Roster roster)
       throws PkiException, TlsException {
-    List<Ledger.Entry> holders =
-        roster.nodes().stream()
-            .filter(each -> each.subject().name().equalsIgnoreCase(applicant.name()))
-            .toList();
+    List<Ledger.Entry> holders = roster.named(applicant.name());
     for (Ledger.Entry holder : holders) {
       String taken =
           "the node at " + holder.endpoint() + " already has the name " + applicant.name();
       if (replaces) {
         requireReady();
         if (roster.isUp(holder)) {
-          throw new PkiException(PkiException.Kind.DEFERRED, taken + ", and is not down", null);
+          throw new PkiException(
+              PkiException.Kind.DEFERRED,
+              taken + ", and is not down; if that is another host, choose another name with --name",
+              null);
         }
       } else if (!holder.endpoint().equals(applicant.endpoint())) {
         throw new PkiException(

@@ -24,7 +24,7 @@ import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /// Sends a request to the first signer that grants it. Nothing is sent to a server before it has been
-/// authenticated as a signer.
+/// authenticated as a signer. An address may be that of a member, which [relays][SignerRelay].
 ///
 /// @param roots the roots that a node trusts
 /// @param pin for a new node, the hash of the root's public key; otherwise empty
@@ -56,7 +56,7 @@ record SignerClient(
             Kind.UNREACHABLE,
             signers.isEmpty()
                 ? "this node knows no other signer"
-                : "no response from the signer at " + signers.getFirst() + " (unknown host)",
+                : "no response from a signer at " + signers.getFirst() + " (unknown host)",
             null);
     var tried = new HashSet<Endpoint>();
     boolean hasMetUntrusted = false;
@@ -115,12 +115,12 @@ record SignerClient(
       }
       throw new PkiException(
           Kind.UNREACHABLE,
-          "no response from the signer at "
+          "no response from a signer at "
               + signer
               + " ("
               + FailureReason.of(failure)
-              + "); check that it is running and is a signer, and that TCP traffic to that port"
-              + " is allowed",
+              + "); check that a member runs there, that TCP traffic to that port is allowed, and"
+              + " that `verdigris ca status` shows a signer that is up",
           failure);
     }
   }

@@ -4,6 +4,7 @@ import dev.verdigris.component.Component;
 import dev.verdigris.component.config.Types;
 import dev.verdigris.net.FailureReason;
 import dev.verdigris.net.TcpPort;
+import dev.verdigris.net.tls.Credentials;
 import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.node.lifecycle.NodeStoppingException;
 import dev.verdigris.sqlite.SqliteException;
@@ -43,12 +44,15 @@ final class SignerServer implements AutoCloseable {
 
   static final int CONNECTIONS_PER_HOST_MAX = 16;
 
+  /// The time for one request, including its handshake.
+  static final Duration TIMEOUT = Duration.ofSeconds(20);
+
   private static final System.Logger LOG = Component.logger(SignerServer.class);
-  private static final Duration TIMEOUT = Duration.ofSeconds(20);
   private static final Duration ACCEPT_RETRY_DELAY = Duration.ofMillis(100);
   private static final long LOG_INTERVAL_NANOS = 1_000_000_000;
 
   private final Signer signer;
+  private final SignerRelay relay;
   private final InetSocketAddress address;
   private final Closeable listener;
   private final LongAdder rejections;
@@ -59,11 +63,17 @@ final class SignerServer implements AutoCloseable {
       Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("signer-", 0).factory());
 
   /// @param gossipPort shared if `address` conflicts with it, as it does by default
+  /// @param relay gets the connections while `signer` has no valid key
   /// @param rejections counts the requests that get no certificate
   SignerServer(
-      InetSocketAddress address, @Nullable TcpPort gossipPort, Signer signer, LongAdder rejections)
+      InetSocketAddress address,
+      @Nullable TcpPort gossipPort,
+      Signer signer,
+      SignerRelay relay,
+      LongAdder rejections)
       throws IOException {
     this.signer = signer;
+    this.relay = relay;
     this.rejections = rejections;
     try {
       if (gossipPort != null && gossipPort.conflictsWith(address)) {
@@ -131,10 +141,25 @@ final class SignerServer implements AutoCloseable {
   }
 
   private void serve(Socket socket, InputStream consumed, InetAddress client) {
+    try {
+      respond(socket, consumed, signer.serviceCredentials());
+    } catch (PkiException | TlsException cannotSign) {
+      try (socket) {
+        relay.serve(socket, consumed);
+      } catch (IOException _) {
+        recordRejection(client, String.valueOf(cannotSign.getMessage()));
+      }
+    } finally {
+      release(client);
+    }
+  }
+
+  private void respond(Socket socket, InputStream consumed, Credentials service) {
+    InetAddress client = socket.getInetAddress();
     try (var _ = new SocketDeadline(socket, TIMEOUT);
         var connection =
             (SSLSocket)
-                SignerProtocol.tls(signer.serviceCredentials(), new AnyClient())
+                SignerProtocol.tls(service, new AnyClient())
                     .getSocketFactory()
                     .createSocket(socket, consumed, true)) {
       connection.setEnabledProtocols(new String[] {"TLSv1.3"});
@@ -156,12 +181,10 @@ final class SignerServer implements AutoCloseable {
         recordRejection(client, String.valueOf(rejection.getMessage()));
         SignerProtocol.writeRejection(out, rejection);
       }
-    } catch (IOException | GeneralSecurityException | PkiException | TlsException failure) {
+    } catch (IOException | GeneralSecurityException failure) {
       recordRejection(client, "the connection failed: " + failure.getClass().getSimpleName());
     } catch (StoreException | SqliteException | NodeStoppingException failure) {
       recordRejection(client, String.valueOf(failure.getMessage())); // the client tries again
-    } finally {
-      release(client);
     }
   }
 

@@ -154,11 +154,45 @@ class SignerTest {
     Signer revoked = signerOf(joinSigner("second"));
     signer.revoke("second", self());
     server.close();
-    server = new SignerServer(ANY_PORT, null, revoked, new LongAdder());
+    server = listen(revoked, List.of());
     var client = new SignerClient(pki.trust().roots(), "", null, pki.revocations()::isRevoked);
 
     assertThatThrownBy(() -> client.send(List.of(address()), new SignerProtocol.Request.Status()))
         .hasMessageContaining("that signer was revoked");
+  }
+
+  @Test
+  void nodeThatCannotSignRelaysJoinsToTheFirstSignerThatAccepts() throws Exception {
+    NodePki second = joinSigner("second");
+    Signer revoked = signerOf(second);
+    signer.revoke("second", self());
+    second.revocations().add(pki.revocations().lists());
+    var stopped = new Endpoint("127.0.0.1", ReservedPort.reserve().number());
+    JoinToken token = token(50);
+
+    try (SignerServer member = listen(revoked, List.of(stopped, address()))) {
+      List<Endpoint> via = List.of(new Endpoint("127.0.0.1", member.address().getPort()));
+      // More joins than the relay has slots.
+      for (int port = 10; port < 10 + SignerServer.CONNECTIONS_PER_HOST_MAX; port++) {
+        Enrollment.join(
+            host("node-" + port),
+            applicant("node-" + port, port),
+            new JoinToken(via, token.pin(), token.secret()));
+      }
+
+      assertRejected(new JoinToken(via, "00".repeat(32), token.secret()), "not a signer");
+      assertRejected(new JoinToken(via, token.pin(), "00"), "the signer rejected");
+    }
+  }
+
+  @Test
+  void hostThatRepeatsItsRequestReplacesItsOwnAdmissionAtOnce() throws Exception {
+    JoinToken replacing = token(new TokenLimits(HOUR, 2, true, false));
+    Enrollment.join(host("lost"), applicant("web", 2), replacing);
+
+    Enrollment.join(host("again"), applicant("web", 2), replacing);
+
+    assertThat(pki.roster().named("web")).hasSize(1);
   }
 
   @Test
@@ -254,7 +288,7 @@ class SignerTest {
     JoinToken unlimited = token(new TokenLimits(HOUR, TokenLimits.UNLIMITED));
     signer.synchronize();
     server.close();
-    server = new SignerServer(ANY_PORT, null, other, new LongAdder());
+    server = listen(other, List.of());
 
     assertRejected(via(limited), "is limited to another signer");
     Enrollment.join(host("third"), applicant("third", 3), via(unlimited));
@@ -287,6 +321,10 @@ class SignerTest {
         .hasMessageContaining("is not down")
         .matches(failure -> ((PkiException) failure).isTemporary());
 
+    assertThatThrownBy(() -> Enrollment.join(host("new"), applicant("web", 3), replacing))
+        .hasMessageContaining("was just admitted")
+        .matches(failure -> ((PkiException) failure).isTemporary());
+    clockOffset = Signer.UNSTARTED_GRACE;
     Enrollment.join(host("new"), applicant("web", 3), replacing);
 
     assertThatThrownBy(() -> renew(host("old").loadNode())).hasMessageContaining("web was revoked");
@@ -403,7 +441,12 @@ class SignerTest {
   private void startSigner() throws Exception {
     pki = NodePki.open(files, cluster);
     signer = new Signer(pki, self(), () -> Instant.now().plus(clockOffset), () -> {});
-    server = new SignerServer(ANY_PORT, null, signer, new LongAdder());
+    server = listen(signer, List.of());
+  }
+
+  /// @param others the signers to which the server relays while `own` cannot sign
+  private static SignerServer listen(Signer own, List<Endpoint> others) throws IOException {
+    return new SignerServer(ANY_PORT, null, own, new SignerRelay(() -> others), new LongAdder());
   }
 
   private Endpoint address() {
