@@ -3,6 +3,7 @@ package dev.verdigris.cli.setup;
 import dev.verdigris.cli.support.ClusterAuthorities;
 import dev.verdigris.cli.support.CommandFailedException;
 import dev.verdigris.node.storage.ClusterGuard;
+import dev.verdigris.node.storage.DatabaseLock;
 import dev.verdigris.pki.Enrollment;
 import dev.verdigris.pki.JoinToken;
 import dev.verdigris.pki.PkiException;
@@ -14,7 +15,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/// Rejects a host whose database belongs to another cluster, before `init` or `join` changes anything.
+/// The database that a host has before `init` or `join`. They reject that of another cluster before
+/// they change anything.
 final class ExistingDatabase {
   private final HostSetup setup;
   private final Path file;
@@ -53,6 +55,28 @@ final class ExistingDatabase {
     ClusterIdentity identity = identity();
     if (!identity.authorities().isEmpty() && !identity.acceptsNewAuthority()) {
       throw new CommandFailedException(ClusterGuard.describeForeign(file));
+    }
+  }
+
+  /// Gives a database that has never been in a cluster a new actor at its next start. The package's
+  /// node has created it, possibly in a machine image, so other hosts may have the same actor ID. No
+  /// peer has its writes, so they all move to the new actor.
+  void endSolitaryActor() throws IOException {
+    try {
+      if (Files.isRegularFile(file)
+          && identity().authorities().isEmpty()
+          && SnapshotFile.isSolitary(file)) {
+        DatabaseLock.endActor(file, 0);
+      }
+    } catch (SqliteException _) {
+      // The node reports an unreadable database when it starts.
+    }
+  }
+
+  /// Gives the copy of a member's database a new actor at its next start.
+  void endCopiedActor() throws IOException {
+    if (Files.isRegularFile(file)) {
+      DatabaseLock.endActor(file, Long.MAX_VALUE);
     }
   }
 

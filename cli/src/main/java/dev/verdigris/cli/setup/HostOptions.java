@@ -2,11 +2,13 @@ package dev.verdigris.cli.setup;
 
 import dev.verdigris.cli.support.CommandFailedException;
 import dev.verdigris.component.config.HostName;
+import dev.verdigris.config.Config;
 import dev.verdigris.discovery.definition.Names;
 import dev.verdigris.migration.BesideConsul;
 import dev.verdigris.net.HostAddresses;
 import dev.verdigris.pki.Applicant;
 import dev.verdigris.pki.Endpoint;
+import dev.verdigris.pki.PkiFiles;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.Inet4Address;
@@ -14,9 +16,11 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketException;
 import java.nio.file.Path;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -115,8 +119,38 @@ final class HostOptions {
         : new Applicant(given.name(), new Endpoint(detect(signers), previous.endpoint().port()));
   }
 
+  /// Returns the name and address of a host whose disk is a copy of that of `original`.
+  Applicant applicantForCopy(Applicant original, List<Endpoint> signers) throws IOException {
+    Applicant own = applicant(signers);
+    return advertise != null
+        ? own
+        : new Applicant(
+            own.name(), new Endpoint(own.endpoint().host(), original.endpoint().port()));
+  }
+
+  /// Returns whether this host has the files of `node`, but is another host. An operator overrules
+  /// that by repeating the node's name in --name.
+  boolean isCopy(PkiFiles pki, Applicant node, Config config) throws IOException {
+    boolean hasLostAddress = hasLostAddress(node, config);
+    if (name != null && (name.equalsIgnoreCase(node.name()) || hasLostAddress)) {
+      return !name.equalsIgnoreCase(node.name());
+    }
+    HostIdentity current = HostIdentity.current();
+    return HostIdentity.recordedIn(pki)
+        .filter(recorded -> current.isCopyOf(recorded, hasLostAddress))
+        .isPresent();
+  }
+
+  /// An address that --advertise repeats is not lost; its interface may not be up yet.
+  boolean hasLostAddress(Applicant node, Config config) {
+    InetAddress bound = config.gossip().bindAddr().getAddress();
+    return node.endpoint().isAt(bound)
+        && !advertises(node.endpoint())
+        && !HostAddresses.isBindable(bound);
+  }
+
   /// Returns whether --advertise specifies this address.
-  boolean advertises(Endpoint address) {
+  private boolean advertises(Endpoint address) {
     return advertise != null && applicant("node", advertise).endpoint().equals(address);
   }
 
@@ -135,14 +169,17 @@ final class HostOptions {
   }
 
   private static String detect(List<Endpoint> signers) throws IOException {
+    Ipv6Addresses ipv6 = Ipv6Addresses.current();
     if (signers.isEmpty()) {
-      return onlyAddress(HostAddresses.current());
+      var stable = new LinkedHashSet<>(HostAddresses.current());
+      stable.removeIf(Predicate.not(ipv6::isStable));
+      return onlyAddress(stable);
     }
     for (Endpoint signer : signers) {
       try (var probe = new DatagramSocket()) {
         probe.connect(
             new InetSocketAddress(signer.host(), signer.port())); // selects a route, sends nothing
-        return probe.getLocalAddress().getHostAddress().replaceFirst("%.*", "");
+        return ipv6.stableFor(probe.getLocalAddress()).getHostAddress().replaceFirst("%.*", "");
       } catch (SocketException _) {
         // Try the next signer.
       }
@@ -162,7 +199,9 @@ final class HostOptions {
     if (candidates.size() != 1) {
       throw new CommandFailedException(
           "specify with --advertise the address at which peers reach this host; it has "
-              + (candidates.isEmpty() ? "only loopback addresses" : String.join(", ", candidates)));
+              + (candidates.isEmpty()
+                  ? "only loopback or temporary addresses"
+                  : String.join(", ", candidates)));
     }
     return candidates.getFirst();
   }

@@ -1,5 +1,6 @@
 package dev.verdigris.cli.setup;
 
+import dev.verdigris.admin.AdminHandler;
 import dev.verdigris.admin.BasicCommand;
 import dev.verdigris.admin.MemberReply;
 import dev.verdigris.agent.Agent;
@@ -16,6 +17,7 @@ import dev.verdigris.config.BackupConfig;
 import dev.verdigris.config.Config;
 import dev.verdigris.config.ConfigException;
 import dev.verdigris.discovery.frontend.DiscoveryConfig;
+import dev.verdigris.http.component.ApiSettings;
 import dev.verdigris.io.AtomicFiles;
 import dev.verdigris.migration.BesideConsul;
 import dev.verdigris.net.HostAddresses;
@@ -67,8 +69,14 @@ final class HostSetup {
   /// Null unless the node is yet to be set up beside a Consul agent.
   private final @Nullable BesideConsul consul;
 
+  private final HostOptions options;
+
+  /// Whether the command has written a file or started the node.
+  private boolean hasChanged;
+
   HostSetup(CommandSpec spec, HostOptions options) throws PkiException, TlsException, IOException {
     this.spec = spec;
+    this.options = options;
     this.target = GlobalOptions.of(spec).target();
     Target inRegion = GlobalOptions.of(spec).regionalTarget();
     this.regional = options.regional = inRegion == null ? null : RegionalNode.of(inRegion);
@@ -128,6 +136,44 @@ final class HostSetup {
   /// Returns the `pki` directory of the present configuration, or else that of a new node.
   PkiFiles pki() throws IOException {
     return memberConfig().map(config -> config.get(PkiConfig.class).files()).orElse(layout.pki());
+  }
+
+  /// Accepts a host that is already set up as `node`, and reports the options that it cannot apply.
+  ///
+  /// @param remedy how to change the node's name or address
+  void confirmMember(Applicant node, String remedy) throws IOException, TlsException {
+    String member = "the node " + node.name() + " at " + node.endpoint();
+    if (!options.applicantLike(node).equals(node)) {
+      throw new CommandFailedException("this host has already joined as " + member + "; " + remedy);
+    }
+    PkiFiles pki = pki();
+    recordHost();
+    transferOwnership(pki);
+    publishAuthority(pki);
+    report("This host is already " + member + ".");
+    // Without the options, which would override the file.
+    Config config = new Target(target.context(), target.configFile(), null, null, null).config();
+    String present = config.get(DiscoveryConfig.class).host().datacenter();
+    if (datacenter != null && !present.equals(datacenter)) {
+      report("It stays in the datacenter " + present + "; to move it, set discovery.datacenter.");
+    }
+    if (!config
+        .get(ApiSettings.class)
+        .bindAddresses()
+        .containsAll(target.config().get(ApiSettings.class).bindAddresses())) {
+      report("Its API keeps its address; to change that, set api.bind_addr.");
+    }
+    if (options.dataDirectory != null && !pki.equals(layout.pki())) {
+      report("Its files stay where they are; to move them, edit " + layout.config() + ".");
+    }
+  }
+
+  /// Records which host this is, so that `join` can recognize a copy of its disk.
+  void recordHost() throws IOException, TlsException {
+    if (HostIdentity.current().recordIn(pki())) {
+      hasChanged = true;
+      transferOwnership(pki());
+    }
   }
 
   /// Checks everything that can fail locally, before a token is used, and creates the directories.
@@ -283,6 +329,7 @@ final class HostSetup {
       return false;
     }
     Path file = consul.write(layout.config(), pki().directory());
+    hasChanged = true;
     transferOwnership(pki());
     report("Wrote the settings of the Consul agent to " + file + ".");
     if (isRoot() && layout.isSystemWide()) {
@@ -313,11 +360,12 @@ final class HostSetup {
   }
 
   /// Updates the clients' copy of the trusted roots.
-  void publishAuthority(PkiFiles pki) throws IOException, TlsException {
+  private void publishAuthority(PkiFiles pki) throws IOException, TlsException {
     byte[] roots = Files.readAllBytes(pki.authority());
     Path copy = layout.publicAuthority();
     if (!Files.exists(copy) || !Arrays.equals(roots, Files.readAllBytes(copy))) {
       writePublic(copy, roots);
+      hasChanged = true;
     }
   }
 
@@ -359,17 +407,11 @@ final class HostSetup {
         layout.isSystemWide()
             ? program() + " agent"
             : "verdigris agent --config " + layout.config();
+    hasChanged |= restarts;
     if (skipsStart) {
       report("Start the node with: " + agent);
     } else if (hasService()) {
-      if (!systemctl("enable", Redirect.DISCARD)
-          || !systemctl(restarts ? "restart" : "start", Redirect.INHERIT)
-          || !systemctl("is-active", Redirect.DISCARD)) {
-        throw new CommandFailedException(
-            "the files are complete, but the service did not start; see `journalctl -u %s`,"
-                    .formatted(service)
-                + " then run `systemctl enable --now %s`".formatted(service));
-      }
+      startService(restarts);
       confirmation.run();
       report("The service is running. Check it with: " + program() + " status");
     } else if (!restarts && members().isPresent()) {
@@ -382,11 +424,28 @@ final class HostSetup {
               + " with: "
               + agent);
     } else {
+      hasChanged = true;
       report("Running the node. Press Ctrl-C to stop it, and start it again with: " + agent);
       var node = new NodeLauncher(target, false, false, null);
       node.run(
           spec.commandLine().getOut(),
           running -> Thread.startVirtualThread(() -> confirm(running, confirmation)));
+    }
+    if (!hasChanged) {
+      report(AdminHandler.UNCHANGED);
+    }
+  }
+
+  private void startService(boolean restarts) throws IOException, InterruptedException {
+    hasChanged |=
+        !systemctl("is-enabled", Redirect.DISCARD) || !systemctl("is-active", Redirect.DISCARD);
+    if (!systemctl("enable", Redirect.DISCARD)
+        || !systemctl(restarts ? "restart" : "start", Redirect.INHERIT)
+        || !systemctl("is-active", Redirect.DISCARD)) {
+      throw new CommandFailedException(
+          "the files are complete, but the service did not start; see `journalctl -u %s`,"
+                  .formatted(service)
+              + " then run `systemctl enable --now %s`".formatted(service));
     }
   }
 

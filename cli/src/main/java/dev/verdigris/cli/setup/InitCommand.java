@@ -3,6 +3,7 @@ package dev.verdigris.cli.setup;
 import dev.verdigris.agent.AgentException;
 import dev.verdigris.cli.support.CommandFailedException;
 import dev.verdigris.cli.support.GlobalOptions;
+import dev.verdigris.config.Config;
 import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.pki.Applicant;
 import dev.verdigris.pki.Enrollment;
@@ -15,6 +16,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -37,6 +39,12 @@ public final class InitCommand implements Callable<Integer> {
   @Option(names = "--force", description = "Replace an edited configuration file, and keep a copy.")
   private boolean force;
 
+  @Option(
+      names = "--if-needed",
+      description =
+          "If this host is already a member of a cluster, only start its node, and print no token.")
+  private boolean ifNeeded;
+
   @Spec private CommandSpec spec;
 
   InitCommand() {}
@@ -47,10 +55,15 @@ public final class InitCommand implements Callable<Integer> {
     var setup = new HostSetup(spec, host);
     PkiFiles pki = setup.pki();
     var database = new ExistingDatabase(setup);
+    Optional<Config> present = setup.memberConfig();
+    if (ifNeeded && present.isPresent() && Files.exists(pki.node())) {
+      return confirmMember(setup, present);
+    }
     if (Files.exists(pki.authority()) || Files.exists(pki.authorityKey())) {
       throw new CommandFailedException(
-          "this host already belongs to a cluster; add hosts with `verdigris join-token create`, or"
-              + " give up its keys, data and users to create another cluster: move "
+          "this host already belongs to a cluster; in a script, add --if-needed. Add hosts with"
+              + " `verdigris join-token create`, or give up its keys, data and users to create"
+              + " another cluster: move "
               + pki.directory()
               + " and all files "
               + database.file()
@@ -63,11 +76,15 @@ public final class InitCommand implements Callable<Integer> {
         setup.layout().config(), GlobalOptions.of(spec).target().context().environment());
     ConfigText config = setup.prepare(first, force);
     LostCluster lost = recovery.restore(setup, spec.commandLine().getErr());
+    if (!recovery.restores()) {
+      database.endSolitaryActor();
+    }
     JoinToken created =
         lost == null
             ? Enrollment.init(setup.layout().pki(), first, limits)
             : Enrollment.init(setup.layout().pki(), first, limits, lost);
     setup.writeConfig(config, first.endpoint(), List.of(), false, true);
+    setup.recordHost();
     setup.writeConsulSettings();
     setup.report(
         "Once the node runs, `"
@@ -99,6 +116,24 @@ public final class InitCommand implements Callable<Integer> {
             + "\n");
     out.flush();
     setup.start(true, () -> {});
+    return ExitCode.OK;
+  }
+
+  private int confirmMember(HostSetup setup, Optional<Config> config)
+      throws IOException, TlsException, PkiException, AgentException, InterruptedException {
+    token.limits(); // Invalid options fail as they do in the first run.
+    Applicant node = Enrollment.applicantOf(setup.pki(), JoinCommand.gossipPort(config));
+    if (Enrollment.membership(setup.pki()) == Enrollment.Membership.REVOKED) {
+      throw new CommandFailedException(JoinCommand.REVOKED);
+    }
+    if (host.isCopy(setup.pki(), node, config.orElseThrow())) {
+      throw new CommandFailedException(JoinCommand.describeCopy(node, setup.layout()));
+    }
+    setup.confirmMember(node, "run `verdigris join --force` to change its name or address");
+    if (recovery.restores()) {
+      setup.report("It keeps its data; to replace that, use `verdigris restore`.");
+    }
+    setup.start(setup.writeConsulSettings(), () -> {});
     return ExitCode.OK;
   }
 

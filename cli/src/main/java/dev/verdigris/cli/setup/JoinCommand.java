@@ -5,9 +5,7 @@ import dev.verdigris.agent.AgentException;
 import dev.verdigris.cli.support.CommandFailedException;
 import dev.verdigris.cli.support.GlobalOptions;
 import dev.verdigris.config.Config;
-import dev.verdigris.discovery.frontend.DiscoveryConfig;
 import dev.verdigris.net.FailureReason;
-import dev.verdigris.net.HostAddresses;
 import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.pki.Applicant;
 import dev.verdigris.pki.Endpoint;
@@ -17,7 +15,6 @@ import dev.verdigris.pki.JoinToken;
 import dev.verdigris.pki.PkiException;
 import dev.verdigris.pki.PkiFiles;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.nio.file.Files;
@@ -72,8 +69,8 @@ public final class JoinCommand implements Callable<Integer> {
       names = "--via",
       paramLabel = "HOST[:PORT]",
       description =
-          "Look for a signer here, before the addresses in the token. Repeatable. All addresses of"
-              + " a DNS name are tried.")
+          "The address of any member, which is tried before those in the token. Repeatable. All"
+              + " addresses of a DNS name are tried.")
   private List<String> via = new ArrayList<>();
 
   @Option(
@@ -96,6 +93,9 @@ public final class JoinCommand implements Callable<Integer> {
   /// Whether the address in this host's certificate is no longer one of its own.
   private boolean hasMoved;
 
+  /// Whether this host's disk is a copy of another member's, so that it needs its own identity.
+  private boolean isCopy;
+
   JoinCommand() {}
 
   @Override
@@ -105,16 +105,28 @@ public final class JoinCommand implements Callable<Integer> {
     var setup = new HostSetup(spec, host);
     PkiFiles pki = setup.pki();
     Membership membership = Enrollment.membership(pki);
-    if (membership == Membership.REVOKED && !force) {
-      throw new CommandFailedException(REVOKED);
-    }
     Optional<Config> config = setup.memberConfig();
     Applicant previous =
         membership == Membership.NONE ? null : Enrollment.applicantOf(pki, gossipPort(config));
-    hasMoved = previous != null && config.isPresent() && hasLostAddress(previous, config.get());
+    if (previous != null && config.isPresent()) {
+      hasMoved = host.hasLostAddress(previous, config.get());
+      isCopy = host.isCopy(pki, previous, config.get());
+    }
+    if (membership == Membership.REVOKED && !force && !isCopy) {
+      throw new CommandFailedException(REVOKED);
+    }
     String missingToken =
         "specify a join token as the argument, with --token-file or in " + TOKEN_VARIABLE;
-    if (hasMoved && !force) {
+    if (isCopy && !force) {
+      String copy = describeCopy(Objects.requireNonNull(previous), setup.layout());
+      // Each host of the image would have the signer's keys, or the settings of another host.
+      if (Files.exists(pki.signer()) || !setup.isConfigGenerated()) {
+        throw new CommandFailedException(copy);
+      }
+      missingToken =
+          "this host has the files of the node %s, but is another host; to join under its own name, %s"
+              .formatted(previous.name(), missingToken);
+    } else if (hasMoved && !force) {
       String moved =
           "this host no longer has the address %s of its certificate. Restore that address, or "
               .formatted(Objects.requireNonNull(previous).endpoint().host());
@@ -129,7 +141,8 @@ public final class JoinCommand implements Callable<Integer> {
       }
       missingToken = moved + missingToken;
     }
-    boolean isMember = membership == Membership.VALID && config.isPresent() && !force && !hasMoved;
+    boolean isMember =
+        membership == Membership.VALID && config.isPresent() && !force && !hasMoved && !isCopy;
     if (isMember) {
       confirmMembership(setup, pki, Objects.requireNonNull(previous));
     } else {
@@ -139,18 +152,20 @@ public final class JoinCommand implements Callable<Integer> {
       }
       new ExistingDatabase(setup).checkForJoin(token);
       enrollWithRetries(setup, token, previous, limit);
+      setup.recordHost();
     }
     boolean hasNewSettings = setup.writeConsulSettings();
     setup.start(!isMember || hasNewSettings, () -> awaitPeer(setup, limit));
     return ExitCode.OK;
   }
 
-  /// An address that --advertise repeats is not lost; its interface may not be up yet.
-  private boolean hasLostAddress(Applicant node, Config config) {
-    InetAddress bound = config.gossip().bindAddr().getAddress();
-    return node.endpoint().isAt(bound)
-        && !host.advertises(node.endpoint())
-        && !HostAddresses.isBindable(bound);
+  static String describeCopy(Applicant original, NodeLayout layout) {
+    return """
+    this host has the keys of the node %1$s, but is another host; create machine images before \
+    `init` or `join`. To set up this host, stop its node, and delete %2$s and all files %3$s*. If \
+    it is that node after all, add --name %1$s\
+    """
+        .formatted(original.name(), layout.pki().directory(), layout.database());
   }
 
   static int gossipPort(Optional<Config> config) {
@@ -190,13 +205,6 @@ public final class JoinCommand implements Callable<Integer> {
   /// A member needs neither a token nor a signer, but must not pass for a member of another cluster.
   private void confirmMembership(HostSetup setup, PkiFiles pki, Applicant node)
       throws IOException, TlsException, PkiException {
-    String member = "the node " + node.name() + " at " + node.endpoint();
-    if (!host.applicantLike(node).equals(node)) {
-      throw new CommandFailedException(
-          "this host has already joined as "
-              + member
-              + "; add --force to change its name or address");
-    }
     Optional<JoinToken> token = Optional.empty();
     try {
       token = token();
@@ -209,15 +217,7 @@ public final class JoinCommand implements Callable<Integer> {
       }
       setup.report("Ignoring the token: " + failure.getMessage());
     }
-    HostSetup.transferOwnership(pki);
-    setup.publishAuthority(pki);
-    setup.report("This host is already " + member + ".");
-    String datacenter =
-        setup.memberConfig().orElseThrow().get(DiscoveryConfig.class).host().datacenter();
-    if (host.datacenter() != null && !datacenter.equals(host.datacenter())) {
-      setup.report(
-          "It stays in the datacenter " + datacenter + "; to move it, set discovery.datacenter.");
-    }
+    setup.confirmMember(node, "add --force to change its name or address");
   }
 
   private void enrollWithRetries(
@@ -248,17 +248,12 @@ public final class JoinCommand implements Callable<Integer> {
 
   private void enroll(HostSetup setup, JoinToken token, @Nullable Applicant previous)
       throws IOException, TlsException, PkiException {
-    Applicant node =
-        previous == null
-            ? host.applicant(token.signers())
-            : hasMoved
-                ? host.applicantAfterMove(previous, token.signers())
-                : host.applicantLike(previous);
+    Applicant node = applicant(previous, token.signers());
     if (token.signers().equals(List.of(node.endpoint()))) {
       throw new CommandFailedException(
           node.endpoint()
               + " is the address of the token's only signer; specify another address with"
-              + " --advertise, or another signer with --via");
+              + " --advertise, or another member with --via");
     }
     PkiFiles pki = setup.pki();
     var database = new ExistingDatabase(setup);
@@ -267,7 +262,7 @@ public final class JoinCommand implements Callable<Integer> {
     if (!via.isEmpty()) { // Otherwise the signer is reached by the name in its certificate.
       Enrollment.requireResolvableSigner(token);
     }
-    if (previous != null && !force && Enrollment.isRevokedAtSigner(pki, token)) {
+    if (previous != null && !force && !isCopy && Enrollment.isRevokedAtSigner(pki, token)) {
       throw new CommandFailedException(REVOKED);
     }
     if (previous != null && setup.memberConfig().isPresent() && !setup.isConfigGenerated()) {
@@ -277,11 +272,19 @@ public final class JoinCommand implements Callable<Integer> {
     } else {
       ConfigText config = setup.prepare(node, force);
       Enrollment.Admission admission = admit(setup.layout().pki(), node, token, database);
+      if (isCopy) {
+        Files.deleteIfExists(setup.layout().adminToken());
+      }
       setup.writeConfig(
           config, admission.signer(), admission.peers(), node.equals(previous), false);
     }
     setup.report(
         "Received a certificate for the node " + node.name() + " at " + node.endpoint() + ".");
+    if (isCopy && previous != null) {
+      setup.report(
+          "This host had the files of the node %1$s, and now has its own identity. If %1$s no longer exists, remove it with `verdigris node remove`. Create machine images before `join`."
+              .formatted(previous.name()));
+    }
     if (hasMoved && previous != null && !node.equals(previous)) {
       setup.report(
           "If other settings, such as api.bind_addr, have the previous address "
@@ -290,10 +293,25 @@ public final class JoinCommand implements Callable<Integer> {
     }
   }
 
-  private static Enrollment.Admission admit(
+  private Applicant applicant(@Nullable Applicant previous, List<Endpoint> signers)
+      throws IOException {
+    if (previous == null) {
+      return host.applicant(signers);
+    } else if (isCopy) {
+      return host.applicantForCopy(previous, signers);
+    }
+    return hasMoved ? host.applicantAfterMove(previous, signers) : host.applicantLike(previous);
+  }
+
+  private Enrollment.Admission admit(
       PkiFiles pki, Applicant node, JoinToken token, ExistingDatabase database)
-      throws PkiException, TlsException {
+      throws IOException, PkiException, TlsException {
     Enrollment.Admission admission = Enrollment.join(pki, node, token);
+    if (isCopy) {
+      database.endCopiedActor();
+    } else {
+      database.endSolitaryActor();
+    }
     if (!Files.exists(database.file())) { // also on a host that has joined before
       Enrollment.assignClusterId(pki, admission.clusterId());
     }

@@ -53,6 +53,10 @@ final class RecoveryOptions {
   /// Set by [#check] if the backup is in a bucket.
   private @Nullable RemoteBackup remote;
 
+  boolean restores() {
+    return backup != null;
+  }
+
   /// Checks the options, and changes nothing on the host.
   void check(Path config, Map<String, String> environment) throws IOException {
     if (backup == null) {

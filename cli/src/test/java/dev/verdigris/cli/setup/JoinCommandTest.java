@@ -96,6 +96,44 @@ class JoinCommandTest {
   }
 
   @Test
+  void initIfNeededChangesNothingOrSaysWhyNot() throws IOException {
+    String[] init = {"init", "--if-needed", "--no-start", "--name=a", "--advertise=127.0.0.1:1"};
+    assertThat(execute("a", 0, init).err()).doesNotContain("Nothing changed.");
+    String written = Files.readString(config("a"));
+
+    Cli again = execute("a", 0, init);
+
+    assertThat(again.out()).isEmpty();
+    assertThat(again.err()).endsWith("\nNothing changed.\n");
+    assertThat(failure("a", "init", "--if-needed", "--name=b")).contains("as the node a");
+    assertThat(execute("a", 0, "init", "--if-needed", "--no-start", "--api-addr=127.0.0.1:9").err())
+        .contains("set api.bind_addr");
+    assertThat(config("a")).hasContent(written);
+  }
+
+  @Test
+  @Tag("long")
+  void savedTokenIsKeptWhileItFitsTheOptions() throws Exception {
+    setUp("a", "init");
+    start("a");
+    Path file = directory.resolve("token");
+    String[] create = {"join-token", "create", "--uses=unlimited", "--save=" + file};
+    run("a", create);
+    String first = Files.readString(file);
+
+    assertThat(execute("a", 0, create).err()).isEqualTo("Nothing changed.\n");
+    assertThat(file).hasContent(first);
+
+    run("a", "join-token", "revoke", first.strip());
+    run("a", create);
+    assertThat(file).content().startsWith("verdigris_join_").isNotEqualTo(first);
+    assertThat(execute("a", 0, "join-token", "create", "--save=" + file).err())
+        .contains("The previous one stays valid");
+    assertThat(failure("a", "join-token", "create", "--save=" + config("a")))
+        .contains("contains no join token");
+  }
+
+  @Test
   void nameOfAKubernetesSecretCannotBeAPath() {
     assertThat(failure("a", "join-token", "create", "--kubernetes-secret", "../a"))
         .contains("lowercase letters");

@@ -41,15 +41,15 @@ public final class DatabaseLock implements AutoCloseable {
 
   private final boolean actorEnded;
   private final long lastVersionOfEndedActor;
-  private volatile boolean clearOnClose;
+
+  /// Closing empties the file only if it still has this text, and not that of another process.
+  private volatile @Nullable String contentToClear;
 
   private DatabaseLock(FileChannel file, @Nullable FileChannel linkTargetLock, String bootId)
       throws IOException {
     this.file = file;
     this.linkTargetLock = linkTargetLock;
-    var buffer = ByteBuffer.allocate(CONTENT_BYTES_MAX);
-    file.read(buffer, 0);
-    String content = new String(buffer.array(), 0, buffer.position(), StandardCharsets.UTF_8);
+    String content = read(file);
     Matcher ended = ENDED_PATTERN.matcher(content);
     this.lastVersionOfEndedActor =
         ended.lookingAt() ? Long.parseLong(ended.group(1)) : Long.MAX_VALUE;
@@ -72,7 +72,7 @@ public final class DatabaseLock implements AutoCloseable {
   /// Records that a node is using the database until this lock is closed.
   public void markRunning() throws IOException {
     try {
-      write(boot());
+      write(file, boot());
     } catch (IOException failure) {
       throw new IOException(
           "cannot write the lock file of the database: "
@@ -80,19 +80,33 @@ public final class DatabaseLock implements AutoCloseable {
               + "; check the disk of db.path and its free space",
           failure);
     }
-    clearOnClose = true;
+    contentToClear = boot();
   }
 
   /// Makes the next node on this database start as a new actor. Thread-safe.
   ///
   /// @param lastVersion see [#lastVersionOfEndedActor]
   public void endActor(long lastVersion) throws IOException {
-    clearOnClose = false;
-    write(ENDED_PREFIX + lastVersion + '.');
+    contentToClear = null;
+    write(file, ENDED_PREFIX + lastVersion + '.');
+  }
+
+  /// Does the same for a database that a node in another process may be using. In the node's own
+  /// process, closing the file would release the lock.
+  public static void endActor(Path database, long lastVersion) throws IOException {
+    try (FileChannel file = open(database.toAbsolutePath())) {
+      write(file, ENDED_PREFIX + lastVersion + '.');
+    }
+  }
+
+  private static String read(FileChannel file) throws IOException {
+    var buffer = ByteBuffer.allocate(CONTENT_BYTES_MAX);
+    file.read(buffer, 0);
+    return new String(buffer.array(), 0, buffer.position(), StandardCharsets.UTF_8);
   }
 
   /// Writes before truncating, because an empty file would indicate a clean shutdown.
-  private void write(String text) throws IOException {
+  private static void write(FileChannel file, String text) throws IOException {
     byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
     file.write(ByteBuffer.wrap(bytes), 0);
     file.truncate(bytes.length);
@@ -105,8 +119,8 @@ public final class DatabaseLock implements AutoCloseable {
 
   /// Discards the recorded state after the database has been replaced, so that the next node uses
   /// the new database's identity.
-  public void databaseReplaced() {
-    clearOnClose = true;
+  public void databaseReplaced() throws IOException {
+    contentToClear = read(file);
   }
 
   /// Locks a database that is about to be replaced.
@@ -198,7 +212,7 @@ public final class DatabaseLock implements AutoCloseable {
   public void close() throws IOException {
     try (file;
         linkTargetLock) {
-      if (clearOnClose) {
+      if (contentToClear != null && read(file).equals(contentToClear)) {
         file.truncate(0);
       }
     }

@@ -75,6 +75,10 @@ public final class Stores {
           "cannot assign a new actor ID to the database " + path + ": " + e.message() + advice(e),
           e);
     }
+    if (lastVersionOfPreviousActor == 0) { // as after `join`, so no write can be missing
+      LOG.log(Level.INFO, "starting as a new actor, which takes over all writes actor={0}", actor);
+      return;
+    }
     LOG.log(
         Level.WARNING,
         "starting as a new actor because the host went down while the node was running, the disk"

@@ -13,6 +13,20 @@ class DatabaseLockTest {
   @TempDir private Path directory;
 
   @Test
+  void actorThatIsEndedWhileItsNodeRunsStaysEndedAfterACleanStop() throws IOException {
+    Path database = directory.resolve("state.db");
+    try (DatabaseLock running = DatabaseLock.acquire(database)) {
+      running.markRunning();
+      DatabaseLock.endActor(database, 0);
+    }
+
+    try (DatabaseLock next = DatabaseLock.acquire(database)) {
+      assertThat(next.actorEnded()).isTrue();
+      assertThat(next.lastVersionOfEndedActor()).isZero();
+    }
+  }
+
+  @Test
   void symbolicLinksDoNotBypassTheLock() throws IOException {
     Path home = Files.createDirectory(directory.resolve("home"));
     Path database = Files.createFile(home.resolve("state.db"));

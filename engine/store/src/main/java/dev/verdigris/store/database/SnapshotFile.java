@@ -97,6 +97,21 @@ public final class SnapshotFile {
         });
   }
 
+  /// Returns whether a database knows of no other node, neither as a member nor as a writer.
+  public static boolean isSolitary(Path database) {
+    return DatabaseFiles.peek(
+        database,
+        connection -> {
+          try (var sql = new EngineSql(connection)) {
+            return Layout.isPresent(connection)
+                && new MemberTable(sql).load().isEmpty()
+                && NewIdentity.owners(sql)
+                    .containsAll(
+                        sql.query("SELECT ordinal FROM __vg_site").map(row -> row.columnLong(0)));
+          }
+        });
+  }
+
   /// Returns the cluster ID stored in a database or snapshot.
   public static int cluster(Path database) {
     return DatabaseFiles.peek(
