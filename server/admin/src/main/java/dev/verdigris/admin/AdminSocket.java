@@ -31,7 +31,10 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import jdk.net.ExtendedSocketOptions;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
@@ -61,6 +64,9 @@ public final class AdminSocket implements AutoCloseable {
   /// connection stays pending and an immediate retry would spin.
   private static final long ACCEPT_PAUSE_NANOS = 1_000_000_000;
 
+  /// How long a requested stop waits for the commands in progress.
+  private static final long RESPONSE_WAIT_MILLIS = 2_000;
+
   private static final System.Logger LOG = System.getLogger(AdminSocket.class.getName());
 
   private final Path path;
@@ -73,6 +79,9 @@ public final class AdminSocket implements AutoCloseable {
 
   /// The clients that have sent [#AWAIT_STOP]. They stay connected when the socket is closed.
   private final Set<SocketChannel> stopWatches = ConcurrentHashMap.newKeySet();
+
+  /// Each command in progress holds the read lock.
+  private final ReadWriteLock commands = new ReentrantReadWriteLock();
 
   private AdminSocket(
       Path path,
@@ -275,6 +284,7 @@ public final class AdminSocket implements AutoCloseable {
   ///
   /// @return false if none has a route
   private boolean dispatch(SocketChannel client, List<Object> candidates) throws IOException {
+    commands.readLock().lock();
     try {
       for (Object json : candidates) {
         for (AdminRoute<?> route : routes) {
@@ -292,6 +302,8 @@ public final class AdminSocket implements AutoCloseable {
       sendError(client, "the node is stopping");
     } catch (Exception failure) {
       sendError(client, FailureReason.of(failure));
+    } finally {
+      commands.readLock().unlock();
     }
     return true;
   }
@@ -378,11 +390,25 @@ public final class AdminSocket implements AutoCloseable {
     }
   }
 
+  /// The command that has requested the stop may not have been answered yet.
+  private void awaitResponses() {
+    try {
+      if (commands.writeLock().tryLock(RESPONSE_WAIT_MILLIS, TimeUnit.MILLISECONDS)) {
+        commands.writeLock().unlock();
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
   /// Stops listening, closes the connections that do not [await the stop][#AWAIT_STOP] and removes the socket file, unless another process
   /// has replaced it with its own.
   @Override
   public void close() throws IOException {
     server.close();
+    if (!stopWatches.isEmpty()) {
+      awaitResponses();
+    }
     for (SocketChannel client : clients) {
       client.close();
     }

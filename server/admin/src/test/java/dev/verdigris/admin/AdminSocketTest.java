@@ -19,6 +19,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -95,6 +99,37 @@ class AdminSocketTest {
       }
       assertThat(socketPath.getParent()).isEmptyDirectory();
     }
+  }
+
+  @Test
+  void commandThatStopsTheNodeIsAnsweredBeforeItsConnectionCloses() throws Exception {
+    Path path = directory.resolve("stopping.sock");
+    var stop = new AtomicReference<Thread>();
+    AdminHandler<AdminCommand> handler =
+        (_, out) -> {
+          Thread closer = Objects.requireNonNull(stop.get());
+          closer.start();
+          while (closer.isAlive() && closer.getState() != Thread.State.TIMED_WAITING) {
+            Thread.yield();
+          }
+          out.log("stopping");
+        };
+    var stopping = AdminSocket.open(path, routes(handler));
+    try (AdminClient watch = AdminClient.connect(path);
+        AdminClient client = AdminClient.connect(path)) {
+      Callable<Boolean> close =
+          () -> {
+            stopping.close();
+            stopping.endStopWatches(null);
+            return true;
+          };
+      stop.set(Thread.ofPlatform().unstarted(new FutureTask<>(close)));
+
+      AdminRequest awaitStop = () -> AdminSocket.AWAIT_STOP;
+      awaitStop.send(watch, _ -> client.ask("\"Ping\"", replies), _ -> {});
+    }
+
+    assertThat(received).containsExactly("log stopping");
   }
 
   @Test
