@@ -11,6 +11,7 @@ import dev.verdigris.store.ReplicaConfig;
 import dev.verdigris.store.StoreConfig;
 import dev.verdigris.store.StoreListener;
 import dev.verdigris.store.database.Replica;
+import dev.verdigris.store.database.SnapshotFile;
 import dev.verdigris.store.database.Store;
 import dev.verdigris.time.HybridClock;
 import java.io.IOException;
@@ -67,6 +68,11 @@ public final class Stores {
     }
     ActorId actor = newActor();
     try {
+      if (lastVersionOfPreviousActor == 0 && SnapshotFile.isSolitary(path)) { // as after `join`
+        Replica.replaceSolitaryActor(path, actor);
+        LOG.log(Level.INFO, "starting as a new actor in its first cluster actor={0}", actor);
+        return;
+      }
       Replica.assignNewActor(path, actor, lastVersionOfPreviousActor);
     } catch (IncompatibleDatabaseException e) {
       throw new IOException("cannot use the database " + path + ": " + e.getMessage(), e);
@@ -74,10 +80,6 @@ public final class Stores {
       throw new IOException(
           "cannot assign a new actor ID to the database " + path + ": " + e.message() + advice(e),
           e);
-    }
-    if (lastVersionOfPreviousActor == 0) { // as after `join`, so no write can be missing
-      LOG.log(Level.INFO, "starting as a new actor, which takes over all writes actor={0}", actor);
-      return;
     }
     LOG.log(
         Level.WARNING,

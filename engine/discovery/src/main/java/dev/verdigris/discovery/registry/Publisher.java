@@ -45,6 +45,9 @@ final class Publisher {
   /// The time within which a member that runs discovery has announced itself.
   private static final Duration ANNOUNCEMENT_WAIT = Duration.ofSeconds(10);
 
+  /// The address of the node that the package starts.
+  private static final String SINGLE_NODE_ADDRESS = "127.0.0.1";
+
   private final Environment node;
   private final MemoryCatalog catalog;
   private final CatalogLoader loader;
@@ -190,10 +193,20 @@ final class Publisher {
     registrations.keys().forEach(outdated::add);
     for (NodeRow row : rows.nodes()) {
       String formerName = row.node().name();
-      if (node.actor().equals(row.owner()) && !formerName.equals(name)) {
+      if ((node.actor().equals(row.owner()) || isFromBeforeJoin(row)) && !formerName.equals(name)) {
         plan.add(CatalogKey.ofNode(formerName), target -> target.deleteNode(formerName));
       }
     }
+  }
+
+  /// Returns whether a single node has written the row before its database was in this cluster, as in
+  /// a machine image. Its actor has ended since, but no peer of this node has a loopback address.
+  private boolean isFromBeforeJoin(NodeRow row) {
+    return !hasPublished
+        && row.owner() != null
+        && row.node().address().equals(SINGLE_NODE_ADDRESS)
+        && !node.gossipAddress().isLoopback()
+        && !loader.membership().active().containsKey(row.owner());
   }
 
   private void planService(CatalogRows rows, CatalogKey key, Plan plan) {

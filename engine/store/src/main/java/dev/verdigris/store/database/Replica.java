@@ -33,6 +33,7 @@ import dev.verdigris.schema.SchemaException;
 import dev.verdigris.schema.SchemaText;
 import dev.verdigris.sqlite.Checkpoint;
 import dev.verdigris.sqlite.Connection;
+import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.Commit;
 import dev.verdigris.store.ContentDigest;
 import dev.verdigris.store.LocalResult;
@@ -93,6 +94,24 @@ public final class Replica implements AutoCloseable {
     try (Connection connection = Connections.writer(ReplicaConfig.file(file, null))) {
       assignNewActor(connection, newActor, lastPreviousVersion);
       connection.checkpoint(Checkpoint.Mode.PASSIVE); // Syncs the change to disk, or throws.
+    }
+  }
+
+  /// Gives a [solitary][SnapshotFile#isSolitary] database a new actor ID, which takes over all
+  /// versions. The previous actor leaves no epoch, which would conflict with those of other copies.
+  public static void replaceSolitaryActor(Path file, ActorId newActor) {
+    try (Connection connection = Connections.writer(ReplicaConfig.file(file, null))) {
+      connection.exec("BEGIN IMMEDIATE");
+      Engine engine = Engine.open(connection, newActor);
+      ActorId previous = engine.actor();
+      if (!previous.equals(newActor)) {
+        engine.changeActor(newActor, 0);
+        try (Statement epochs = connection.prepare("DELETE FROM __vg_epoch WHERE actor = ?1")) {
+          epochs.bindBlob(1, previous.toBytes()).run();
+        }
+      }
+      connection.exec("COMMIT");
+      connection.checkpoint(Checkpoint.Mode.PASSIVE);
     }
   }
 
