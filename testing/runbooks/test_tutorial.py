@@ -5,91 +5,21 @@ Each host has its own network, host name and system directories. It has no syste
 """
 
 import json
-import os
-import signal
 from collections.abc import Iterator
-from contextlib import ExitStack, closing, suppress
+from contextlib import ExitStack, closing
 from functools import partial
 from pathlib import Path
 
 import pytest
 
-from harness import launchers, manual
+from harness import manual
 from harness.cluster import join_token
+from harness.machine import Machine
 from harness.network import Network
-from harness.processes import Command, Process, run
 from harness.waiting import await_equal
 
 PAGE = "getting-started/tutorial.md"
 ADDRESSES = {"a": "10.0.0.1", "b": "10.0.0.2", "c": "10.0.0.3"}
-# What the host changes in these directories stays in its memory.
-BOOT = """
-hostname "$1"
-mount -t tmpfs tmpfs /run
-for directory in /etc /var/lib; do
-    layer=/run/layers$directory
-    mkdir -p $layer/upper $layer/work
-    options=lowerdir=$directory,upperdir=$layer/upper,workdir=$layer/work
-    mount -t overlay -o $options overlay $directory
-done
-mkdir -p /run/verdigris /var/lib/verdigris /etc/verdigris/schema
-cp "$2" /etc/verdigris
-id verdigris || useradd --system --user-group --no-log-init verdigris
-echo booted
-exec sleep infinity
-"""
-
-
-class Machine:
-    """A host with the files of the package."""
-
-    def __init__(self, name: str, number: int, network: Network, directory: Path) -> None:
-        self.name = name
-        self._directory = directory / name
-        self._directory.mkdir()
-        self._network = network.add_host(number)
-        self._network.ip("address flush dev tunnel")
-        self._network.ip(f"address add {ADDRESSES[name]}/24 dev tunnel")
-        network.connect(number)
-        config = launchers.REPOSITORY / "build/packaging/config.toml"
-        boot = self._network.command("unshare", "--mount", "--uts", "sh", "-ec", BOOT, "sh")
-        self._processes = [Process([*boot, name, config], self._directory / "boot.log")]
-
-    def start(self, commands: str) -> Process:
-        """Runs commands that do not end, such as a server."""
-        log = self._directory / f"{len(self._processes)}.log"
-        script = f"umask 027\n{commands}\nwait"  # The mask is that of verdigris.service.
-        process = Process(self._shell(script), log, start_new_session=True)
-        self._processes.append(process)
-        return process
-
-    def run(self, commands: str) -> str:
-        """Returns the standard output of commands that must succeed."""
-        errors = self._directory / "errors.log"
-        result = run(self._shell(f"exec 2>{errors}\n{commands}"))
-        assert result.returncode == 0, f"{self.name}: {commands}{result.stdout}{errors.read_text()}"
-        return result.stdout
-
-    def lines(self, commands: str) -> list[str]:
-        return sorted(self.run(commands).splitlines())
-
-    def disconnect(self) -> None:
-        self._network.ip("link set dev tunnel down")
-
-    def close(self) -> None:
-        boot, *started = self._processes
-        for process in started:
-            with suppress(ProcessLookupError):
-                os.killpg(process.pid, signal.SIGKILL)
-            process.wait()
-        boot.kill()
-
-    def _shell(self, commands: str) -> Command:
-        boot = self._processes[0]
-        boot.await_output("booted")
-        enter = ["nsenter", f"--target={boot.pid}", "--mount", "--uts", "--net", "--wd"]
-        verdigris = f'verdigris() {{ "{launchers.current()}" "$@"; }}'
-        return [*enter, "bash", "-ec", f"{verdigris}\n{commands}"]
 
 
 @pytest.fixture
