@@ -87,9 +87,7 @@ public final class SyncClient {
   /// and its session slot until then, so the session limit bounds memory use.
   private final TreeMap<SyncId, ClientSession> draining = new TreeMap<>();
 
-  /// The waits for a round, each with the first session that it does not wait for. The driver limits
-  /// their number.
-  private final TreeMap<Long, SyncId> waits = new TreeMap<>();
+  private final SyncWaits waits = new SyncWaits();
 
   /// Whether only one other member was up when the last round began.
   private boolean hasOnePeer;
@@ -178,10 +176,15 @@ public final class SyncClient {
     scheduleRound(now, out);
   }
 
-  /// Starts a round now, and ends the wait `id` when all sessions that are then open have finished.
+  /// Starts a round now, and ends the wait `id` when this node has what some peers had at this moment.
   public void beginWait(long id, List<Peer> peers, Moment now, Consumer<? super Effect> out) {
+    boolean hasOlderSessions = !haveFinishedBefore(nextSession());
     beginRound(peers, now, out);
-    waits.put(id, new SyncId(SyncId.Role.CLIENT, sessionsOpened));
+    waits.begin(id, nextSession(), hasOlderSessions);
+  }
+
+  private SyncId nextSession() {
+    return new SyncId(SyncId.Role.CLIENT, sessionsOpened);
   }
 
   /// Closes the open sessions, including a snapshot download. From now on, sessions fetch no changes, and
@@ -193,9 +196,7 @@ public final class SyncClient {
 
   /// Ends a wait, unless it has already ended.
   public void cancelWait(long id, Consumer<? super Effect> out) {
-    if (waits.remove(id) != null) {
-      out.accept(new Effect.WaitEnded(id, false, 0));
-    }
+    waits.cancel(id, out);
   }
 
   /// Resumes sync after a comparison of keys.
@@ -243,9 +244,13 @@ public final class SyncClient {
     if (draining.isEmpty()) {
       shared.gate().startComparison(out);
     }
-    while (!waits.isEmpty() && haveFinishedBefore(waits.firstEntry().getValue())) {
-      out.accept(new Effect.WaitEnded(waits.pollFirstEntry().getKey(), true, 0));
-    }
+    waits.advance(
+        this::haveFinishedBefore,
+        () -> {
+          beginRound(peers.get(), now, out);
+          return nextSession();
+        },
+        out);
     if (startNow) {
       beginRound(peers.get(), now, out);
     }

@@ -163,6 +163,22 @@ class SyncClientTest {
   }
 
   @Test
+  void waitDoesNotEndWithASessionThatBeganBeforeIt() {
+    List<Peer> onePeer = PEERS.subList(0, 1);
+    flush(onePeer);
+    client.beginWait(9, onePeer, now, effects::add);
+
+    receive(FIRST, new SyncMessage.Equal(Timestamp.ZERO));
+    flush(onePeer);
+    assertThat(effects).noneMatch(Effect.WaitEnded.class::isInstance);
+    assertThat(opened()).containsExactly(SECOND);
+
+    receive(SECOND, new SyncMessage.Equal(Timestamp.ZERO));
+    flush(onePeer);
+    assertThat(effects).contains(new Effect.WaitEnded(9, true, 0));
+  }
+
+  @Test
   void firstSyncStartsWhenFirstPeerAppears() {
     flush(List.of());
     assertThat(opened()).isEmpty();
