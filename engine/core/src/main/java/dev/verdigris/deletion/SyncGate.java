@@ -71,8 +71,7 @@ public final class SyncGate {
     }
     Duration staleFor = now.since(report(peer.actor(), now, out).since());
     boolean mayFindBetterPeer =
-        (!peer.isCaughtUp() || isBehindItsHorizon(peer, local))
-            && !peer.isOnlyPeer()
+        ((!peer.isCaughtUp() && !peer.isOnlyPeer()) || isBehindItsHorizon(peer, local))
             && staleFor.compareTo(PEER_SEARCH_TIME) < 0;
     if (!mayFindBetterPeer) {
       plan(
@@ -111,6 +110,7 @@ public final class SyncGate {
   }
 
   /// Returns whether a peer has adopted a third node's horizon, and has not yet synced with that node.
+  /// Even if it is the only peer so far, it then proves that there is another.
   private static boolean isBehindItsHorizon(PeerState peer, SyncState local) {
     return peer.horizon()
         .entries()

@@ -115,6 +115,12 @@ class SyncGateTest {
   }
 
   @Test
+  void onlyPeerThatHasComparedButNotYetSyncedIsNotUsedAtOnce() {
+    admits(new PeerState(PEER, PeerState.Groups.ALL, upTo(3), FIVE, true, true), 4);
+    assertThat(gate.isComparing()).isFalse();
+  }
+
+  @Test
   void emptyNodePrefersAPeerThatHasCaughtUp() {
     gate.admits(peer(9, FIVE, false), new SyncState(new TreeMap<>()), now, effects::add);
     assertThat(gate.isComparing()).isFalse();
