@@ -248,6 +248,9 @@ final class FaultyStore extends SqliteStore {
   /// changes. A schema change waits until rejection is off, because its new columns could restore
   /// values that the triggers reject.
   private void updateSchema() {
+    // A power failure can take the first application of the schema files along.
+    rejects &=
+        replica().connection().query("SELECT 1 FROM sqlite_schema WHERE name = 'service'").exist();
     (rejects ? REJECTING : ACCEPTING).forEach(replica().connection()::exec);
     if (rejects) {
       return;

@@ -92,7 +92,7 @@ final class Operator {
     void onExit(boolean isSafe);
   }
 
-  /// The exit code cannot account for a disk that is lost during the shutdown.
+  /// The exit code cannot account for a disk that is lost during the shutdown, or before the host is gone.
   private void shutDown(Endpoint node, ExitHandler handler) {
     int host = node.host();
     int lostBefore = disksLost;
@@ -108,7 +108,7 @@ final class Operator {
             handedOver.forEach(write -> clients.requireCopies(host, write::equals, 1));
           }
         },
-        () -> handler.onExit(isSafe[0]));
+        () -> handler.onExit(isSafe[0] && disksLost == lostBefore));
   }
 
   void destroy(int host) {

@@ -43,6 +43,8 @@ final class SystemRun implements SystemCluster.Listener {
   /// Those whose actions have had something to act on.
   private final Set<Feature> usedFeatures = EnumSet.noneOf(Feature.class);
 
+  private int startingApplications;
+
   /// @param failure null if the run has passed
   /// @param history what clients, operators and faults have done
   record Outcome(
@@ -221,10 +223,12 @@ final class SystemRun implements SystemCluster.Listener {
 
   private void startApplication(Endpoint node, RandomGenerator random) {
     if (migrated != null) {
+      startingApplications++;
       cluster.after(
           SeededRandom.between(Duration.ZERO, APPLICATION_START_MAX, random)
               .dividedBy(1L << random.nextInt(10)),
           () -> {
+            startingApplications--;
             if (node.isOpen()) {
               migrated.start(node, random);
             }
@@ -332,6 +336,11 @@ final class SystemRun implements SystemCluster.Listener {
       operator.join(random); // It meets the state that the faults have caused.
     }
     settlement.settle();
+    // An application that starts late can run a migration, which must spread too.
+    while (startingApplications > 0 || cluster.health().findUnsettledNode().isPresent()) {
+      cluster.run(APPLICATION_START_MAX);
+      settlement.settle();
+    }
     clients.writes.onSettled(cluster.hosts());
     if (sequential != null) {
       cluster.nodes().forEach(sequential::dropTrigger);
