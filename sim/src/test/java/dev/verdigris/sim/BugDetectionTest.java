@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Named.named;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
-import dev.verdigris.sim.system.SystemSimulationTest;
 import dev.verdigris.sim.system.WholeSystem;
 import java.util.Optional;
 import java.util.stream.LongStream;
@@ -54,7 +53,6 @@ class BugDetectionTest {
   void someSeedFailsWithTheSymptom(BugInjection bug, String symptom) {
     Optional<Throwable> failure =
         LongStream.rangeClosed(1, SEEDS)
-            .filter(seed -> seed != SystemSimulationTest.SEED_WITH_OPEN_FAULT)
             .mapToObj(seed -> WholeSystem.findFailure(seed, with(bug)))
             .flatMap(Optional::stream)
             .findFirst();

@@ -3,7 +3,6 @@ package dev.verdigris.schema;
 import dev.verdigris.schema.SchemaElement.Kind;
 import dev.verdigris.sql.CreateTable;
 import dev.verdigris.sql.MalformedSqlException;
-import dev.verdigris.sql.Name;
 import dev.verdigris.sql.parser.Sql;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -15,7 +14,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -28,13 +26,39 @@ final class ClusterNames {
   /// The rows of the schema table that belong to one table, in terms of identities.
   ///
   /// @param renames the latest names of the table and its columns
+  /// @param pastNames the names that renames have given them, oldest first. Release 0.7.0 keeps none
   /// @param retired the table or columns that were dropped for good
+  /// @param removals the elements that a client has dropped by name
   record Rows(
       Map<SchemaElement.Id, Row> elements,
       Map<SchemaElement.Id, String> renames,
-      Set<SchemaElement.Id> retired) {
+      Map<SchemaElement.Id, List<String>> pastNames,
+      Set<SchemaElement.Id> retired,
+      Map<SchemaElement.Id, Removal> removals) {
     Rows() {
-      this(new LinkedHashMap<>(), new HashMap<>(), new HashSet<>());
+      this(
+          new LinkedHashMap<>(),
+          new HashMap<>(),
+          new HashMap<>(),
+          new HashSet<>(),
+          new HashMap<>());
+    }
+
+    /// Returns the known names of the table or a column, from the initial to the latest one.
+    List<String> namesOf(SchemaElement.Id id, String initialName) {
+      var names = new ArrayList<>(List.of(initialName));
+      names.addAll(pastNames.getOrDefault(id, List.of()));
+      String latest = renames.getOrDefault(id, initialName);
+      if (!latest.equals(names.getLast())) {
+        names.add(latest);
+      }
+      return names;
+    }
+
+    /// Returns how often clients have dropped an element after a number of rebuilds.
+    long removalsAfter(SchemaElement.Id id, long rebuilds) {
+      Removal removal = removals.get(id);
+      return removal == null || removal.rebuilds() < rebuilds ? 0 : removal.count();
     }
 
     /// Returns the definition that is in effect. Retirement overrides concurrent definitions.
@@ -67,7 +91,8 @@ final class ClusterNames {
       return renames.isEmpty()
           && retired.isEmpty()
           && elements.keySet().stream()
-              .allMatch(id -> new Namespace.Entry(id.name(), null, true, false).isPlain());
+              .allMatch(
+                  id -> new Namespace.Entry(id.name(), null, List.of(), true, false).isPlain());
     }
 
     /// Returns the identities of the columns. Of those with one name, its likely last holder is first.
@@ -85,6 +110,15 @@ final class ClusterNames {
           .toList();
     }
 
+    /// Returns the identities of the columns. Those with one initial name are in the order of their creation.
+    List<String> columnsOldestFirst() {
+      return ids().stream()
+          .filter(id -> id.kind() == Kind.COLUMN)
+          .map(SchemaElement.Id::name)
+          .sorted(Comparator.comparingInt(String::length).thenComparing(Comparator.naturalOrder()))
+          .toList();
+    }
+
     private Set<SchemaElement.Id> ids() {
       var ids = new HashSet<>(elements.keySet());
       ids.addAll(renames.keySet());
@@ -92,6 +126,12 @@ final class ClusterNames {
       return ids;
     }
   }
+
+  /// A client's latest drop of an element.
+  ///
+  /// @param rebuilds the number of rebuilds that the table had had in place by then
+  /// @param count the number of such drops since the last of them. Only an index can have several
+  record Removal(long rebuilds, long count) {}
 
   /// An element as it is stored.
   ///
@@ -123,7 +163,11 @@ final class ClusterNames {
   private static Namespace.Entry entry(
       Rows table, SchemaElement.Id id, String identity, boolean isLive) {
     return new Namespace.Entry(
-        identity, table.renames().get(id), isLive, table.retired().contains(id));
+        identity,
+        table.renames().get(id),
+        table.pastNames().getOrDefault(id, List.of()),
+        isLive,
+        table.retired().contains(id));
   }
 
   Namespace tables() {
@@ -221,31 +265,6 @@ final class ClusterNames {
         named.kind() == Kind.COLUMN ? own.identityFor(named.name()) : named.name(),
         named.position(),
         rewriter.rewrite(named.kind(), named.definition()));
-  }
-
-  /// Pairs the columns of a dropped table with the live ones of another: by their latest names, and
-  /// otherwise by identity.
-  ///
-  /// @return the identity in the other table, by the identity in the dropped one
-  Map<String, String> matchColumns(String dropped, String other) {
-    Namespace from = columns(dropped);
-    Namespace to = columns(other);
-    List<String> sources = rows(dropped).columnsLatestFirst();
-    List<String> targets = rows(other).columnsLatestFirst().stream().filter(to::isLive).toList();
-    List<BiPredicate<String, String>> criteria =
-        List.of(
-            (source, target) -> Name.of(from.requestedName(source)).is(to.nameOf(target)),
-            String::equals);
-    var pairs = new TreeMap<String, String>();
-    for (BiPredicate<String, String> isSame : criteria) {
-      for (String source : sources) {
-        targets.stream()
-            .filter(target -> isSame.test(source, target) && !pairs.containsValue(target))
-            .findFirst()
-            .ifPresent(target -> pairs.putIfAbsent(source, target));
-      }
-    }
-    return pairs;
   }
 
   /// Describes the names that a table and its columns did not get because of concurrent DDL.

@@ -431,8 +431,9 @@ public final class ClusterSchema {
       return false;
     }
     ClusterElements elements = schemaTable.elements();
+    var lineageTable = new LineageTable(engine, schemaTable);
     return droppedUnder(name, elements)
-        .anyMatch(identity -> schemaTable.lineage(elements).hasMarkedDrop(identity));
+        .anyMatch(identity -> lineageTable.read(elements).hasMarkedDrop(identity));
   }
 
   private static Stream<String> droppedUnder(String name, ClusterElements elements) {

@@ -8,6 +8,7 @@ import dev.verdigris.crr.tables.Keys;
 import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.crr.tables.RowKey;
 import dev.verdigris.crr.tables.Tables;
+import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.SqlValue;
 import dev.verdigris.sqlite.Statement;
 import java.nio.charset.StandardCharsets;
@@ -16,11 +17,11 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Accesses two internal tables, both created on first use. A replicated one stores the cluster
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// applied. Both refer to tables and columns by identity; see [ClusterNames].
 ///
 /// The replicated table has two more kinds of row for a table or column: its latest name if it
-/// was renamed, and a mark if it was dropped for good.
+/// was renamed, and a mark if it was dropped for good. [LineageTable] has the rows that relate tables.
 ///
 /// Versions can arrive in any order. A statement that reuses a name therefore also
 /// [restates][#restateFormerHolders] the drops and renames that have freed it.
@@ -37,8 +38,8 @@ final class ClusterTable {
   private static final int KEY_COLUMNS = 3;
 
   /// `past` lists the definitions that the current one replaced, so that a node can distinguish a
-  /// successor of its own definition from a concurrent one. In the row of a table's name, it is the
-  /// previous name.
+  /// successor of its own definition from a concurrent one. In the row of a name, it lists the
+  /// names that renames have given, including the latest.
   private static final String CREATE =
       "CREATE TABLE "
           + NAME
@@ -54,25 +55,24 @@ final class ClusterTable {
   /// The number of previous definitions kept per element.
   private static final int PAST_MAX = 20;
 
-  private static final String PAST_SEPARATOR = "\u001f";
+  static final String SEPARATOR = "\u001f";
 
   /// Appended to an element's kind in the row that holds its name.
   private static final String RENAMED = " NAME";
 
   /// Appended to an element's kind in the row that retires it.
-  private static final String RETIRED = " DROPPED";
+  static final String RETIRED = " DROPPED";
+
+  /// Appended to an element's kind in the row that says when a client has dropped that very element,
+  /// and not its table; see [ClusterNames.Removal].
+  private static final String REMOVED = " REMOVED";
 
   /// Appended to an element's kind, with the identity of an element that had its name before, in the
   /// row that restates the drop of that element.
-  private static final String AFTER_DROP = " AFTER DROP ";
+  static final String AFTER_DROP = " AFTER DROP ";
 
   /// Like [#AFTER_DROP], for a rename. The row holds the new name.
-  private static final String AFTER_RENAME = " AFTER RENAME ";
-
-  /// The names in rows of [#AFTER_RENAME] that [declare][#link] two identities to be one table.
-  private static final String COPIED_TO = "copied to";
-
-  private static final String HEIR_OF = "heir of";
+  static final String AFTER_RENAME = " AFTER RENAME ";
 
   /// The number of former holders of a name that a statement restates. A node that misses the drop
   /// of an earlier one shows both until that drop arrives.
@@ -190,11 +190,27 @@ final class ClusterTable {
                   id,
                   new ClusterNames.Row(
                       new SchemaElement(identity, kind, id.name(), row.columnLong(3), definition),
-                      past == null ? List.of() : List.of(past.split(PAST_SEPARATOR, -1))));
-      case RENAMED -> table.renames().compute(id, (_, _) -> definition);
+                      split(past)));
+      case RENAMED -> {
+        table.renames().compute(id, (_, _) -> definition);
+        table.pastNames().put(id, split(past));
+      }
+      case REMOVED ->
+          table.removals().put(id, new ClusterNames.Removal(row.columnLong(3), row.columnLong(4)));
       case RETIRED -> table.retired().add(id);
       default -> {} // a restatement, or written by another version
     }
+  }
+
+  static List<String> split(@Nullable String list) {
+    return list == null ? List.of() : List.of(list.split(SEPARATOR, -1));
+  }
+
+  /// Encodes the latest entries of a list.
+  private static @Nullable String joinLatest(List<String> list) {
+    return list.isEmpty()
+        ? null
+        : String.join(SEPARATOR, list.subList(Math.max(0, list.size() - PAST_MAX), list.size()));
   }
 
   /// Stores a definition that is given in terms of names. A table or column that is not live in
@@ -205,8 +221,57 @@ final class ClusterTable {
     if (row.kind() != SchemaElement.Kind.INDEX
         && elements.naming().rows(row.table()).definition(row.id()) == null) {
       String name = row.kind() == SchemaElement.Kind.TABLE ? element.table() : element.name();
+      requireKnownHistory(row, name, elements);
       restateFormerHolders(row.table(), row.id(), name, elements);
     }
+  }
+
+  /// Rejects a new table or column if this node has received only a part of the DDL on the last one of
+  /// that name. The client may be replaying that DDL, and would get another identity than the cluster has.
+  private void requireKnownHistory(SchemaElement row, String name, ClusterElements elements) {
+    boolean isTable = row.kind() == SchemaElement.Kind.TABLE;
+    Namespace names = isTable ? elements.naming().tables() : elements.naming().columns(row.table());
+    String preceding = names.precedingIdentity(name);
+    if (preceding == null) {
+      return;
+    }
+    boolean isKnown =
+        isTable
+            ? isComplete(preceding, SchemaElement.Id.TABLE, elements) || isErasedCopy(preceding)
+            : isComplete(row.table(), SchemaElement.Id.column(preceding), elements);
+    if (!isKnown) {
+      throw new SchemaException(
+          SchemaException.Code.DEFINED_TWICE,
+          "other nodes have had a "
+              + (isTable ? "table" : "column")
+              + " '"
+              + name
+              + "', but this node has received only a part of its history; try again when it has"
+              + " caught up, or create it under another name and rename it");
+    }
+  }
+
+  /// Returns whether this node has an element's creation, which alone writes its position, and also
+  /// its definition or drop. Sync omits a definition that a later version has overwritten.
+  private boolean isComplete(String identity, SchemaElement.Id id, ClusterElements elements) {
+    ClusterNames.Rows table = elements.naming().rows(identity);
+    ClusterNames.Row row = table.elements().get(id);
+    String query =
+        "SELECT 1 FROM "
+            + NAME
+            + " WHERE tbl = ?1 AND kind = ?2 AND name = ?3 AND position IS NOT NULL";
+    return row != null
+        && (row.element().definition() != null
+            || !row.past().isEmpty()
+            || table.retired().contains(id))
+        && sql.query(query, identity, id.kind().name(), id.name()).exist();
+  }
+
+  /// Returns whether a rebuild in place has [used up][LineageTable#linkCopy] an identity.
+  private boolean isErasedCopy(String identity) {
+    String query = "SELECT 1 FROM " + NAME + " WHERE kind = ?1 AND name = ?2";
+    String kind = SchemaElement.Kind.TABLE + AFTER_RENAME + identity;
+    return sql.query(query, kind, LineageTable.COPIED_TO).exist();
   }
 
   /// Records what became of the tables or columns that had a name before. A node that receives the
@@ -232,8 +297,9 @@ final class ClusterTable {
 
   /// Drops an element. Unless identities are being reused, a table or column is also retired, so
   /// that no concurrent change to its definition can bring it back.
-  void drop(Stored stored, ClusterElements elements) {
-    SchemaElement row = stored.row();
+  ///
+  /// @param row the element in terms of identities
+  void drop(SchemaElement row, ClusterElements elements) {
     write(row.withDefinition(null), elements);
     if (row.kind() != SchemaElement.Kind.INDEX) {
       String mark =
@@ -245,44 +311,41 @@ final class ClusterTable {
     }
   }
 
+  /// Records that a client has dropped an element.
+  void markRemoved(String identity, SchemaElement.Id id, ClusterNames.Removal removal) {
+    sql.get(
+            "INSERT INTO "
+                + NAME
+                + "(tbl, kind, name, position, definition) VALUES (?1, ?2, ?3, ?4, ?5) "
+                + "ON CONFLICT DO UPDATE SET position = ?4, definition = ?5")
+        .bindText(1, identity)
+        .bindText(2, id.kind() + REMOVED)
+        .bindText(3, id.name())
+        .bindLong(4, removal.rebuilds())
+        .bindLong(5, removal.count())
+        .run();
+  }
+
+  /// Records the values of an heir's table or column that a client's drop of its counterpart had not seen.
+  void recordDroppedWrites(Split split, SchemaElement.Id removed, SchemaElement.Id ofHeir) {
+    List<SqlValue> key =
+        Stream.of(split.dropped(), removed.kind() + REMOVED, removed.name())
+            .<SqlValue>map(SqlValue::of)
+            .toList();
+    recordDrop(new RowKey(NAME, PackedKey.pack(key)), split.heir(), ofHeir, _ -> false);
+  }
+
   /// Returns the identity of another table that has the name which a table had before its latest rename.
   @Nullable String successorOf(String identity, ClusterElements elements) {
-    String query =
-        "SELECT past FROM " + NAME + " WHERE tbl = ?1 AND kind = ?2 AND past IS NOT NULL";
-    return sql.query(query, identity, SchemaElement.Kind.TABLE + RENAMED).texts().stream()
-        .filter(elements::isLive)
-        .map(elements::identity)
-        .filter(other -> !other.equals(identity))
-        .findAny()
-        .orElse(null);
-  }
-
-  /// Records the name that a table had before the rename that was just stored.
-  void setFormerName(String identity, String name) {
-    sql.get("UPDATE " + NAME + " SET past = ?3 WHERE tbl = ?1 AND kind = ?2")
-        .bindText(1, identity)
-        .bindText(2, SchemaElement.Kind.TABLE + RENAMED)
-        .bindText(3, name)
-        .run();
-  }
-
-  /// Announces that the local version moves the rows of a dropped table; see [TableDrops]. The row has a
-  /// name of its own, because sync omits what another version has overwritten.
-  ///
-  /// Earlier releases recognize only the drop, so this also puts that into the version again.
-  void announceMove(String identity, String heir) {
-    sql.get("INSERT OR IGNORE INTO " + NAME + "(tbl, kind, name) VALUES (?1, ?2, ?3)")
-        .bindText(1, identity)
-        .bindText(2, TableDrops.MOVED_TO + heir)
-        .bindText(3, engine.actor().toUuidString() + " " + engine.capturedVersion())
-        .run();
-    sql.get(
-            "UPDATE "
-                + NAME
-                + " SET position = ifnull(position, 0) + 1 WHERE tbl = ?1 AND kind = ?2")
-        .bindText(1, identity)
-        .bindText(2, SchemaElement.Kind.TABLE + RETIRED)
-        .run();
+    ClusterNames.Rows rows = elements.naming().rows(identity);
+    if (rows.pastNames().getOrDefault(SchemaElement.Id.TABLE, List.of()).isEmpty()) {
+      return null;
+    }
+    List<String> names = rows.namesOf(SchemaElement.Id.TABLE, Identities.initialName(identity));
+    String previous = names.get(names.size() - 2);
+    return elements.isLive(previous) && !elements.identity(previous).equals(identity)
+        ? elements.identity(previous)
+        : null;
   }
 
   /// Deletes the rows of a table that the current transaction has created. The transaction must end
@@ -290,58 +353,6 @@ final class ClusterTable {
   void erase(String identity) {
     sql.get("DELETE FROM " + NAME + " WHERE tbl = ?1").bindText(1, identity).run();
     clearApplied(identity);
-  }
-
-  /// Declares that the copy of a rebuild in place stands for the same table.
-  ///
-  /// @param takesName whether the table gets the name under which the copy was created
-  void linkCopy(String identity, String copy, boolean takesName) {
-    link(identity, COPIED_TO, copy);
-    if (takesName) {
-      link(identity, "", copy); // an ordinary restatement
-    }
-  }
-
-  /// Declares that a new table takes the place of a dropped one.
-  void linkHeir(String identity, String dropped, String name) {
-    link(identity, HEIR_OF, dropped);
-    writeAttribute(identity, SchemaElement.Id.TABLE, AFTER_DROP + dropped, name);
-  }
-
-  /// Writes a relation of [TableLineage], as a restated rename of the other identity to its initial name.
-  /// For every release, that uses up the identity's generation, and changes nothing if it is live.
-  private void link(String identity, String relation, String other) {
-    var id = new SchemaElement.Id(SchemaElement.Kind.TABLE, relation);
-    writeAttribute(identity, id, AFTER_RENAME + other, Identities.initialName(other));
-  }
-
-  /// Reads how the identities of tables have succeeded each other.
-  TableLineage lineage(ClusterElements elements) {
-    var relations = new ArrayList<TableLineage.Relation>();
-    var drops = new TreeMap<String, String>();
-    Statement rows =
-        sql.get("SELECT tbl, kind, name, definition FROM " + NAME + " WHERE kind GLOB 'TABLE *'");
-    while (rows.step()) {
-      String table = rows.requireText(0);
-      String attribute = rows.requireText(1).substring(SchemaElement.Kind.TABLE.name().length());
-      if (attribute.equals(RETIRED)) {
-        drops.put(table, Objects.requireNonNullElse(rows.columnText(3), ""));
-      } else if (attribute.startsWith(AFTER_DROP)) {
-        String other = attribute.substring(AFTER_DROP.length());
-        relations.add(new TableLineage.Relation(table, TableLineage.Kind.AFTER_DROP, other));
-      } else if (attribute.startsWith(AFTER_RENAME)) {
-        TableLineage.Kind kind =
-            switch (rows.requireText(2)) {
-              case COPIED_TO -> TableLineage.Kind.COPIED_TO;
-              case HEIR_OF -> TableLineage.Kind.HEIR_OF;
-              default -> TableLineage.Kind.AFTER_RENAME;
-            };
-        relations.add(
-            new TableLineage.Relation(table, kind, attribute.substring(AFTER_RENAME.length())));
-      }
-    }
-    rows.reset();
-    return new TableLineage(elements.naming(), relations, drops);
   }
 
   /// Returns the identities that have any row, even if their definition has not arrived.
@@ -359,13 +370,23 @@ final class ClusterTable {
             || droppedTables.contains(keyText(row, 0))) {
           continue;
         }
-        boolean isTable = kind == SchemaElement.Kind.TABLE && droppedTables.add(keyText(row, 0));
-        for (ReplicatedTable table : tablesWithIdentity(keyText(row, 0))) {
-          int column = isTable ? -1 : table.columnWithIdentity(keyText(row, 2));
-          if ((isTable || column >= 0) && !isFileDefined.test(table.name())) {
-            engine.schemaDiscards().recordDrop(row, table, column);
-          }
+        if (kind == SchemaElement.Kind.TABLE) {
+          droppedTables.add(keyText(row, 0));
         }
+        recordDrop(
+            row, keyText(row, 0), new SchemaElement.Id(kind, keyText(row, 2)), isFileDefined);
+      }
+    }
+  }
+
+  /// @param drop the row of this table that the dropping version has written
+  private void recordDrop(
+      RowKey drop, String identity, SchemaElement.Id id, Predicate<String> isFileDefined) {
+    boolean isTable = id.kind() == SchemaElement.Kind.TABLE;
+    for (ReplicatedTable table : tablesWithIdentity(identity)) {
+      int column = isTable ? -1 : table.columnWithIdentity(id.name());
+      if ((isTable || column >= 0) && !isFileDefined.test(table.name())) {
+        engine.schemaDiscards().recordDrop(drop, table, column);
       }
     }
   }
@@ -386,10 +407,28 @@ final class ClusterTable {
   ///
   /// @param id identifies the table or column in terms of identities
   void rename(String tableIdentity, SchemaElement.Id id, String name) {
+    String where = " WHERE tbl = ?1 AND kind = ?2 AND name = ?3";
+    String kind = id.kind() + RENAMED;
+    var names = new ArrayList<String>();
+    sql.query("SELECT past, definition FROM " + NAME + where, tableIdentity, kind, id.name())
+        .map(row -> withLast(split(row.columnText(0)), row.columnText(1)))
+        .forEach(names::addAll);
     writeAttribute(tableIdentity, id, RENAMED, name);
+    sql.get("UPDATE " + NAME + " SET past = ?4" + where)
+        .bindText(1, tableIdentity)
+        .bindText(2, kind)
+        .bindText(3, id.name())
+        .bindText(4, joinLatest(withLast(names, name)))
+        .run();
   }
 
-  private void writeAttribute(String table, SchemaElement.Id id, String attribute, String value) {
+  private static List<String> withLast(List<String> list, @Nullable String last) {
+    return last == null || !list.isEmpty() && list.getLast().equals(last)
+        ? list
+        : Stream.concat(list.stream(), Stream.of(last)).toList();
+  }
+
+  void writeAttribute(String table, SchemaElement.Id id, String attribute, String value) {
     sql.get(
             "INSERT INTO "
                 + NAME
@@ -409,9 +448,7 @@ final class ClusterTable {
     if (before != null
         && before.element().definition() != null
         && !before.element().definition().equals(element.definition())) {
-      var extended = new ArrayList<>(past);
-      extended.add(before.element().definition());
-      past = extended.subList(Math.max(0, extended.size() - PAST_MAX), extended.size());
+      past = Stream.concat(past.stream(), Stream.of(before.element().definition())).toList();
     }
     Statement row =
         sql.get(
@@ -422,7 +459,7 @@ final class ClusterTable {
                 + "definition = excluded.definition, past = excluded.past");
     bind(row, element).bindLong(4, element.position());
     row.bindText(5, element.definition());
-    row.bindText(6, past.isEmpty() ? null : String.join(PAST_SEPARATOR, past)).run();
+    row.bindText(6, joinLatest(past)).run();
   }
 
   /// The state of an element when this node last applied it.

@@ -27,6 +27,7 @@ final class DdlExecutor {
   private final Engine engine;
   private final Connection connection;
   private final ClusterTable schemaTable;
+  private final LineageTable lineageTable;
   private final Predicate<String> isFileDefined;
   private final TableMaterializer materializer;
 
@@ -38,6 +39,7 @@ final class DdlExecutor {
     this.engine = engine;
     this.connection = engine.sql().connection();
     this.schemaTable = schemaTable;
+    this.lineageTable = new LineageTable(engine, schemaTable);
     this.isFileDefined = isFileDefined;
     this.materializer = materializer;
   }
@@ -142,7 +144,8 @@ final class DdlExecutor {
     Map<String, String> columns =
         before.naming().columns(identity).movedIn(after.naming().columns(identity));
     tables.forEach((other, name) -> schemaTable.rename(other, SchemaElement.Id.TABLE, name));
-    columns.forEach((column, name) -> schemaTable.rename(identity, columnId(column), name));
+    columns.forEach(
+        (column, name) -> schemaTable.rename(identity, SchemaElement.Id.column(column), name));
     return tables.isEmpty() && columns.isEmpty() ? after : schemaTable.elements();
   }
 
@@ -165,7 +168,12 @@ final class DdlExecutor {
     ClusterElements elements = schemaTable.elements();
     dropTable(copy, false, elements);
     schemaTable.erase(elements.identity(copy));
-    schemaTable.linkCopy(elements.identity(table), elements.identity(copy), takesName);
+    String identity = elements.identity(table);
+    lineageTable.linkCopy(
+        identity, elements.identity(copy), elements.naming().columns(identity).liveIdentities());
+    if (takesName) {
+      lineageTable.restateCopy(identity, elements.identity(copy));
+    }
   }
 
   private void renameTable(
@@ -182,7 +190,6 @@ final class DdlExecutor {
           Code.DEFINED_TWICE, "other nodes already have a table '" + name + "'; use another name");
     }
     rename(table, SchemaElement.Id.TABLE, name, elements);
-    schemaTable.setFormerName(elements.identity(table), table);
     materializer.materialize(name, keepDisplacedNames(table, elements));
     completeChange(name, after);
   }
@@ -210,7 +217,7 @@ final class DdlExecutor {
               + table
               + "'; use another name");
     }
-    rename(table, columnId(identity), rename.name().text(), elements);
+    rename(table, SchemaElement.Id.column(identity), rename.name().text(), elements);
     materializer.materialize(table, keepDisplacedNames(table, elements));
     completeChange(table, after);
   }
@@ -239,10 +246,6 @@ final class DdlExecutor {
   /// Counts the foreign keys with which an element references a table.
   private static long count(String parent, SchemaElement element) {
     return ForeignKeyRules.parents(element).stream().filter(name -> name.is(parent)).count();
-  }
-
-  private static SchemaElement.Id columnId(String column) {
-    return new SchemaElement.Id(SchemaElement.Kind.COLUMN, column);
   }
 
   /// Returns the definition of a replicated table, as a statement would find it.
@@ -547,7 +550,15 @@ final class DdlExecutor {
     }
     // Without the table's own element, these are early arrivals from a node that also created it.
     if (elements.of(table).containsKey(SchemaElement.Id.TABLE)) {
-      existing.values().forEach(stored -> schemaTable.drop(stored, elements));
+      existing.values().forEach(stored -> drop(stored, current.isEmpty(), elements));
+    }
+  }
+
+  private void drop(ClusterTable.Stored stored, boolean dropsTable, ClusterElements elements) {
+    SchemaElement row = stored.row();
+    schemaTable.drop(row, elements);
+    if (!dropsTable || row.kind() == SchemaElement.Kind.TABLE) {
+      lineageTable.recordRemoval(row, elements);
     }
   }
 }

@@ -28,8 +28,18 @@ final class Namespace {
   /// A table or column that the cluster schema has or once had.
   ///
   /// @param renamedTo the name from its latest rename, or null if there was none
+  /// @param pastNames the names that renames are known to have given it
   /// @param isRetired whether it was dropped for good, so that its identity is never live again
-  record Entry(String identity, @Nullable String renamedTo, boolean isLive, boolean isRetired) {
+  record Entry(
+      String identity,
+      @Nullable String renamedTo,
+      List<String> pastNames,
+      boolean isLive,
+      boolean isRetired) {
+    boolean hasHad(Name name) {
+      return name.is(Identities.initialName(identity)) || pastNames.stream().anyMatch(name::is);
+    }
+
     String requestedName() {
       return renamedTo == null ? Identities.initialName(identity) : renamedTo;
     }
@@ -100,6 +110,13 @@ final class Namespace {
     return liveNames.containsKey(identity);
   }
 
+  /// Returns the identities of the live entries, by name.
+  Map<String, String> liveIdentities() {
+    var identities = new TreeMap<String, String>();
+    liveNames.forEach((identity, name) -> identities.put(name, identity));
+    return identities;
+  }
+
   /// Returns the names of the displaced entries, by identity.
   SortedMap<String, String> displaced() {
     return Collections.unmodifiableSortedMap(displaced);
@@ -124,10 +141,7 @@ final class Namespace {
     Name wanted = Name.of(name);
     return entries.values().stream()
         .filter(
-            entry ->
-                wanted.is(entry.requestedName())
-                    ? entry.isRetired()
-                    : wanted.is(Identities.initialName(entry.identity())))
+            entry -> wanted.is(entry.requestedName()) ? entry.isRetired() : entry.hasHad(wanted))
         .sorted(
             Comparator.comparingInt((Entry entry) -> entry.identity().length())
                 .thenComparing(Entry::identity)
@@ -159,10 +173,14 @@ final class Namespace {
   /// @throws SchemaException if that would be too long
   String identityFor(String name) {
     Entry live = liveByName.get(name);
-    if (live != null) {
-      return live.identity();
-    }
-    int generation = 1;
+    return live != null ? live.identity() : unusedIdentity(name, 1);
+  }
+
+  /// Returns the first identity for a name, from a generation on, that no entry has.
+  ///
+  /// @throws SchemaException if that would be too long
+  String unusedIdentity(String name, int firstGeneration) {
+    int generation = firstGeneration;
     while (byFoldedIdentity.containsKey(Name.folded(Identities.ofGeneration(name, generation)))) {
       generation++;
     }
@@ -172,6 +190,19 @@ final class Namespace {
           Code.NAME_TOO_LONG, "the name " + name + " is too long to be reused; use another name");
     }
     return identity;
+  }
+
+  /// Returns the identity of the generation before the one that a new entry gets, if there is one.
+  @Nullable String precedingIdentity(String name) {
+    String preceding = null;
+    for (int generation = 1; ; generation++) {
+      List<Entry> used =
+          byFoldedIdentity.get(Name.folded(Identities.ofGeneration(name, generation)));
+      if (used == null) {
+        return preceding;
+      }
+      preceding = used.getFirst().identity();
+    }
   }
 
   /// Translates a name in a client's definition to an identity.

@@ -27,25 +27,20 @@ final class RowTransfer {
   private final Connection connection;
   private final TableMaterializer materializer;
   private final ClusterElements elements;
-  private final String dropped;
+  private final Split split;
   private final String heir;
   private final TableColumns heirColumns;
   private final InterimDefinition interim;
 
-  /// @param dropped an identity
-  /// @param heir the name of a local table with the same number of key columns
+  /// @param split one whose heir is a local table with the same number of key columns
   RowTransfer(
-      Engine engine,
-      TableMaterializer materializer,
-      ClusterElements elements,
-      String dropped,
-      String heir) {
+      Engine engine, TableMaterializer materializer, ClusterElements elements, Split split) {
     this.engine = engine;
     this.connection = engine.sql().connection();
     this.materializer = materializer;
     this.elements = elements;
-    this.dropped = dropped;
-    this.heir = heir;
+    this.split = split;
+    this.heir = elements.naming().tables().nameOf(split.heir());
     this.heirColumns = TableColumns.of(engine.sql(), heir);
     this.interim =
         new InterimDefinition(
@@ -96,7 +91,7 @@ final class RowTransfer {
             .formatted(quoted(heir), columns, quoted(SOURCE)));
     connection.exec("DELETE FROM " + quoted(SOURCE));
     SchemaChange.drop(engine, SOURCE);
-    materializer.localNames().release(dropped);
+    materializer.localNames().release(split.dropped());
     if (liftsConstraints) {
       materializer.materialize(heir, elements); // lists the violations as conflicts
     }
@@ -104,14 +99,14 @@ final class RowTransfer {
 
   /// Creates [#SOURCE], and returns its columns, which have the names of the heir's.
   private List<String> showDroppedTable() {
-    String heirIdentity = elements.identity(heir);
-    Namespace namespace = elements.naming().columns(heirIdentity);
-    var names = new TreeMap<>(elements.naming().matchColumns(dropped, heirIdentity));
+    Namespace namespace = elements.naming().columns(split.heir());
+    var names = new TreeMap<>(ColumnPairs.of(split, elements.naming()));
+    names.values().removeIf(identity -> !namespace.isLive(identity));
     names.replaceAll((_, identity) -> namespace.nameOf(identity));
     names.values().retainAll(heirColumns.all());
     var renames = new Renames(engine.sql(), engine.tables());
-    renames.nameTables(Map.of(dropped, SOURCE));
-    renames.nameColumns(dropped, names);
+    renames.nameTables(Map.of(split.dropped(), SOURCE));
+    renames.nameColumns(split.dropped(), names);
     create(interim.sql(SOURCE, names.values()));
     var columns = new LinkedHashSet<>(heirColumns.keys());
     columns.addAll(names.values());

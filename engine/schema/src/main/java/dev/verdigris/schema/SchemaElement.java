@@ -23,6 +23,10 @@ record SchemaElement(
   record Id(Kind kind, String name) {
     static final Id TABLE = new Id(Kind.TABLE, "");
 
+    static Id column(String name) {
+      return new Id(Kind.COLUMN, name);
+    }
+
     @Override
     public String toString() {
       return switch (kind) {

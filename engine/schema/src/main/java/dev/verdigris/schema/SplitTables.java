@@ -2,26 +2,31 @@ package dev.verdigris.schema;
 
 import dev.verdigris.crr.Engine;
 import dev.verdigris.crr.tables.DropMarks;
+import dev.verdigris.crr.tables.Identities;
 import dev.verdigris.crr.tables.ReplicatedTable;
-import dev.verdigris.schema.SchemaElement.Kind;
+import dev.verdigris.model.ActorVersions;
 import dev.verdigris.sql.Name;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Predicate;
-import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// Gives each [split table][TableLineage] one live identity, its *heir*, and moves to it what the drops
-/// of the other identities had not seen: columns, indexes and rows.
+/// of the other identities had not seen: [later DDL][DefinitionTransfer] and [rows][RowTransfer].
 ///
 /// These are ordinary local writes, which every release can merge. Nodes that make them at the same
 /// time write the same rows.
 final class SplitTables {
+  /// The first generation of the heirs that nodes create. A node that replays migrations counts the
+  /// generations of a name from 1, and must not find one of them taken.
+  private static final int CREATED_HEIR_GENERATION = 1_000_000;
+
   private final Engine engine;
   private final ClusterTable schemaTable;
+  private final LineageTable lineageTable;
   private final Predicate<String> isFileDefined;
   private final TableMaterializer materializer;
   private final DroppedDefinitions droppedDefinitions;
@@ -33,6 +38,7 @@ final class SplitTables {
       TableMaterializer materializer) {
     this.engine = engine;
     this.schemaTable = schemaTable;
+    this.lineageTable = new LineageTable(engine, schemaTable);
     this.isFileDefined = isFileDefined;
     this.materializer = materializer;
     this.droppedDefinitions = new DroppedDefinitions(engine.sql());
@@ -42,27 +48,49 @@ final class SplitTables {
   void uniteDefinitions() {
     schemaTable.createIfMissing();
     ClusterElements elements = schemaTable.elements();
-    TableLineage lineage = schemaTable.lineage(elements);
+    TableLineage lineage = lineageTable.read(elements);
     if (lineage.hasUnmarkedDrops()) {
       keepDroppedDefinitions(elements);
     }
     for (String dropped : droppedDefinitions.identities()) {
       if (recreateIfLost(dropped, elements, lineage)) {
         elements = schemaTable.elements();
-        lineage = schemaTable.lineage(elements);
+        lineage = lineageTable.read(elements);
       }
+    }
+    List<Split> obsolete = lineage.obsoleteHeirs();
+    for (Split split : obsolete) {
+      schemaTable.recordDroppedWrites(split, SchemaElement.Id.TABLE, SchemaElement.Id.TABLE);
+      drop(split.heir(), elements);
+    }
+    if (!obsolete.isEmpty()) {
+      elements = schemaTable.elements();
+      lineage = lineageTable.read(elements);
     }
     List<String> duplicates = lineage.duplicates();
     for (String duplicate : duplicates) {
-      String name = elements.naming().tables().nameOf(duplicate);
-      schemaTable.drop(
-          Objects.requireNonNull(elements.of(name).get(SchemaElement.Id.TABLE)), elements);
+      drop(duplicate, elements);
     }
     if (!duplicates.isEmpty()) {
-      lineage = schemaTable.lineage(schemaTable.elements());
+      elements = schemaTable.elements();
+      lineage = lineageTable.read(elements);
     }
-    lineage.heirs().forEach(this::moveRenames);
-    lineage.heirs().forEach(this::moveElements);
+    // A transfer can change how the identities compare, so each is repeated once.
+    for (int i = 0; i < 2 * lineage.splits().size(); i++) {
+      List<Split> splits = lineage.splits();
+      Split split = splits.get(i % splits.size());
+      if (new DefinitionTransfer(schemaTable, lineageTable, lineage, elements, split).run()) {
+        elements = schemaTable.elements();
+        lineage = lineageTable.read(elements);
+      }
+    }
+  }
+
+  /// Drops a table, but leaves its rows in shadow storage.
+  private void drop(String identity, ClusterElements elements) {
+    String name = elements.naming().tables().nameOf(identity);
+    schemaTable.drop(
+        Objects.requireNonNull(elements.of(name).get(SchemaElement.Id.TABLE)).row(), elements);
   }
 
   private void keepDroppedDefinitions(ClusterElements elements) {
@@ -93,93 +121,20 @@ final class SplitTables {
     if (loss == null) {
       return false;
     }
-    String heir = tables.identityFor(name);
-    // Another node can have the same columns under other identities, but has the same names.
-    UnaryOperator<String> columns = elements.naming().columns(dropped)::requestedName;
+    // The heir has the columns of one identity, so nodes that had another create another heir. Its
+    // long
+    // identity and its rename make it yield the name to a table that a later migration has created.
+    int generation = CREATED_HEIR_GENERATION * (dropped.equals(loss.original()) ? 2 : 1);
+    String heir = tables.unusedIdentity(Identities.initialName(loss.copy()), generation);
+    schemaTable.rename(heir, SchemaElement.Id.TABLE, name);
     for (SchemaElement element : droppedDefinitions.of(dropped)) {
-      schemaTable.write(translate(element, heir, columns), elements);
+      schemaTable.write(DefinitionTransfer.translate(element, heir, column -> column), elements);
     }
     for (String former : lineage.identitiesOf(loss)) {
-      schemaTable.linkHeir(heir, former, name);
-      shareColumnNames(dropped, former, elements);
+      lineageTable.linkHeir(heir, former, name);
     }
     droppedDefinitions.remove(dropped);
     return true;
-  }
-
-  /// Lets the rows of another dropped identity find their columns even if they arrive before its renames.
-  private void shareColumnNames(String dropped, String other, ClusterElements elements) {
-    Map<SchemaElement.Id, String> known = elements.naming().rows(other).renames();
-    elements.naming().rows(dropped).renames().entrySet().stream()
-        .filter(
-            rename -> rename.getKey().kind() == Kind.COLUMN && !known.containsKey(rename.getKey()))
-        .sorted(Comparator.comparing(rename -> rename.getKey().name()))
-        .forEach(rename -> schemaTable.rename(other, rename.getKey(), rename.getValue()));
-  }
-
-  /// Renames the columns that were renamed in the dropped table, and never in the heir.
-  private void moveRenames(String dropped, String heir) {
-    ClusterNames naming = schemaTable.elements().naming();
-    naming
-        .matchColumns(dropped, heir)
-        .forEach(
-            (from, to) -> {
-              String name =
-                  naming.rows(dropped).renames().get(new SchemaElement.Id(Kind.COLUMN, from));
-              var column = new SchemaElement.Id(Kind.COLUMN, to);
-              if (name != null
-                  && !Name.of(name).is(naming.columns(heir).nameOf(to))
-                  && !naming.rows(heir).renames().containsKey(column)) {
-                schemaTable.rename(heir, column, name);
-              }
-            });
-  }
-
-  /// Moves the columns and indexes that a table's drop had not seen, unless the heir has or had them.
-  private void moveElements(String dropped, String heir) {
-    ClusterElements elements = schemaTable.elements();
-    ClusterNames.Rows from = elements.naming().rows(dropped);
-    ClusterNames.Rows to = elements.naming().rows(heir);
-    Map<String, String> columns = elements.naming().matchColumns(dropped, heir);
-    for (ClusterNames.Row row : from.elements().values()) {
-      SchemaElement element = row.element();
-      if (element.kind() == Kind.TABLE
-          || element.definition() == null
-          || element.definition().isEmpty() // a key column
-          || from.retired().contains(element.id())) {
-        continue;
-      }
-      boolean isMatched = element.kind() == Kind.COLUMN && columns.containsKey(element.name());
-      if (!isMatched && !to.elements().containsKey(element.id())) {
-        schemaTable.write(translate(element, heir, it -> columns.getOrDefault(it, it)), elements);
-        String name = from.renames().get(element.id());
-        if (name != null) {
-          schemaTable.rename(heir, element.id(), name);
-        }
-      }
-      schemaTable.write(element.withDefinition(null), elements);
-    }
-  }
-
-  /// Returns an element as one of the heir.
-  ///
-  /// @param columns returns the heir's identity of a column
-  private static SchemaElement translate(
-      SchemaElement element, String heir, UnaryOperator<String> columns) {
-    var rewriter =
-        new DefinitionRewriter(
-            table -> table.is(element.table()) ? Name.of(heir) : table,
-            column -> {
-              String identity = columns.apply(column.text());
-              return identity.equals(column.text()) ? column : Name.of(identity);
-            },
-            (_, key) -> key);
-    return new SchemaElement(
-        heir,
-        element.kind(),
-        element.kind() == Kind.COLUMN ? columns.apply(element.name()) : element.name(),
-        element.position(),
-        rewriter.rewrite(element.kind(), element.definition()));
   }
 
   /// Moves the rows of dropped identities to their heirs. Call it after the local tables are
@@ -188,37 +143,46 @@ final class SplitTables {
   /// @return the names of the tables that have received rows
   List<String> moveRows(ClusterElements elements) {
     var changed = new ArrayList<String>();
-    schemaTable
-        .lineage(elements)
-        .heirs()
-        .forEach(
-            (dropped, heir) -> {
-              String name = elements.naming().tables().nameOf(heir);
-              if (hasRowsFor(dropped, name, elements) && tryMoveRows(dropped, name, elements)) {
-                changed.add(name);
-              }
-            });
+    for (Split split : lineageTable.read(elements).splits()) {
+      String heir = elements.naming().tables().nameOf(split.heir());
+      if (hasRowsFor(split, heir, elements) && tryMoveRows(split, heir, elements)) {
+        changed.add(heir);
+      }
+    }
     return changed;
   }
 
-  private boolean hasRowsFor(String dropped, String heir, ClusterElements elements) {
+  private boolean hasRowsFor(Split split, String heir, ClusterElements elements) {
     ReplicatedTable to = engine.tables().find(heir);
     ReplicatedTable from =
-        to == null ? null : engine.tables().findByIdentity(dropped, to.keys().size());
+        to == null ? null : engine.tables().findByIdentity(split.dropped(), to.keys().size());
     return from != null
         && !from.isPresent()
         && !isFileDefined.test(heir)
         && !materializer.failures().containsKey(heir)
         && materializer.localNames().areCurrent(heir, elements)
-        && new DropMarks(engine.sql(), engine.tables()).hasLiveRows(from);
+        && new DropMarks(engine.sql(), engine.tables()).hasLiveRows(from)
+        && !awaitsColumn(split, from, elements.naming());
   }
 
-  private boolean tryMoveRows(String dropped, String heir, ClusterElements elements) {
-    String failure = new RowTransfer(engine, materializer, elements, dropped, heir).tryRun();
+  /// Returns whether rows may have arrived before the version that gives the heir one of their columns.
+  /// Moving them now would lose those values. If no version is missing, that column is gone for good.
+  private boolean awaitsColumn(Split split, ReplicatedTable table, ClusterNames naming) {
+    Set<String> paired = ColumnPairs.of(split, naming).keySet();
+    Set<SchemaElement.Id> retired = naming.rows(split.dropped()).retired();
+    return IntStream.range(0, table.columns().size())
+            .mapToObj(table::columnIdentity)
+            .anyMatch(it -> !paired.contains(it) && !retired.contains(SchemaElement.Id.column(it)))
+        && !engine.storedActorVersions().values().stream().allMatch(ActorVersions::isComplete);
+  }
+
+  private boolean tryMoveRows(Split split, String heir, ClusterElements elements) {
+    String failure = new RowTransfer(engine, materializer, elements, split).tryRun();
     if (failure == null) {
-      schemaTable.announceMove(dropped, elements.identity(heir));
+      lineageTable.announceMove(split.dropped(), split.heir());
     } else {
-      String reason = "the rows that it has under the identity " + dropped + " cannot be moved: ";
+      String reason =
+          "the rows that it has under the identity " + split.dropped() + " cannot be moved: ";
       materializer.failures().put(heir, reason + failure);
       materializer.recordApplied(heir, elements, null, reason + failure);
     }

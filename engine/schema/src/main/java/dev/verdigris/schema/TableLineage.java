@@ -1,13 +1,12 @@
 package dev.verdigris.schema;
 
-import dev.verdigris.sql.Name;
+import dev.verdigris.crr.tables.Identities;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -34,7 +33,28 @@ final class TableLineage {
     HEIR_OF
   }
 
-  record Relation(String table, Kind kind, String other) {}
+  /// @param name the name that the other table had then
+  record Relation(String table, Kind kind, String other, String name) {}
+
+  /// The record of a rebuild in place.
+  ///
+  /// @param identity the identity that the table has wherever that rebuild has replaced it
+  /// @param number counts the table's rebuilds from 1. A table is its own copy with the number 0
+  /// @param columns the identities of the table's columns after the rebuild, by name
+  record Copy(String identity, long number, Map<String, String> columns) {
+    boolean has(String column) {
+      return columns.containsValue(column);
+    }
+
+    /// Returns the name that a column had after the rebuild, or with which it was added later.
+    String nameOf(String column) {
+      return columns.entrySet().stream()
+          .filter(entry -> entry.getValue().equals(column))
+          .map(Map.Entry::getKey)
+          .findAny()
+          .orElse(Identities.initialName(column));
+    }
+  }
 
   /// Two identities that may have been the tables of a rebuild.
   ///
@@ -45,13 +65,21 @@ final class TableLineage {
   private final Namespace tables;
   private final List<Relation> relations;
 
+  /// The rebuilds in place of each identity, oldest first.
+  private final Map<String, List<Copy>> copies;
+
   /// The marks of the drops that have arrived themselves, with their deletions, and not only as restatements.
   private final Map<String, String> drops;
 
-  TableLineage(ClusterNames naming, List<Relation> relations, Map<String, String> drops) {
+  TableLineage(
+      ClusterNames naming,
+      List<Relation> relations,
+      Map<String, List<Copy>> copies,
+      Map<String, String> drops) {
     this.naming = naming;
     this.tables = naming.tables();
     this.relations = relations;
+    this.copies = copies;
     this.drops = drops;
   }
 
@@ -70,21 +98,93 @@ final class TableLineage {
     return drops.containsValue(UNMARKED);
   }
 
-  /// Returns the live identity of each dropped one that stands for the same table.
-  SortedMap<String, String> heirs() {
-    var heirs = new TreeMap<String, String>();
-    for (SortedSet<String> identities : splitTables()) {
-      List<String> live = identities.stream().filter(tables::isLive).toList();
-      if (!live.isEmpty()) {
-        identities.stream()
-            .filter(drops::containsKey)
-            .forEach(dropped -> heirs.put(dropped, live.getLast()));
-      }
-    }
-    return heirs;
+  /// Returns the number of rebuilds that a table has had in place. It does not count one whose copy is
+  /// live on this node, because a client may be about to complete that by dropping the table.
+  long completedRebuilds(String identity) {
+    List<Copy> all = copiesOf(identity);
+    return all.stream()
+        .skip(1)
+        .filter(copy -> tables.isLive(copy.identity()))
+        .map(copy -> copy.number() - 1)
+        .findFirst()
+        .orElse(all.getLast().number());
   }
 
-  /// Returns the live identities that must yield to another one of the same table and name.
+  /// Returns a table itself, and the copies of its rebuilds in place.
+  private List<Copy> copiesOf(String identity) {
+    return Stream.concat(
+            Stream.of(new Copy(identity, 0, Map.of())),
+            copies.getOrDefault(identity, List.of()).stream())
+        .toList();
+  }
+
+  /// Compares each dropped identity with the live one that stands for the same table.
+  List<Split> splits() {
+    return splitTables().stream()
+        .flatMap(
+            identities ->
+                identities.reversed().stream()
+                    .filter(tables::isLive)
+                    .limit(1)
+                    .flatMap(heir -> compareAll(identities, heir)))
+        .filter(split -> !split.isReversed())
+        .toList();
+  }
+
+  /// Returns the splits in which a client's drop also [applies to a live identity][Split#isHeirObsolete].
+  List<Split> obsoleteHeirs() {
+    return splitTables().stream()
+        .flatMap(
+            identities ->
+                identities.stream()
+                    .filter(tables::isLive)
+                    .flatMap(
+                        live ->
+                            compareAll(identities, live)
+                                .filter(split -> split.isHeirObsolete(naming))
+                                .limit(1)))
+        .toList();
+  }
+
+  private Stream<Split> compareAll(SortedSet<String> identities, String heir) {
+    return identities.stream().filter(drops::containsKey).map(dropped -> compare(dropped, heir));
+  }
+
+  private Split compare(String dropped, String heir) {
+    List<Copy> ofDropped = copiesOf(dropped);
+    List<Copy> ofHeir = copiesOf(heir);
+    for (int i = ofDropped.size() - 1; i >= 0; i--) {
+      int j = ofHeir.stream().map(Copy::identity).toList().indexOf(ofDropped.get(i).identity());
+      if (j >= 0) {
+        return new Split(
+            dropped,
+            heir,
+            new Split.Base(ofDropped.get(i), ofHeir.get(j)),
+            ofDropped.subList(i + 1, ofDropped.size()),
+            ofHeir.subList(j + 1, ofHeir.size()));
+      }
+    }
+    if (!isCreatedAsHeir(heir)) {
+      return new Split(dropped, heir, null, List.of(), ofHeir); // the heir descends from a copy
+    }
+    // The heir was created with the result of the rebuilds that release 0.7.0 has run.
+    List<Copy> later =
+        ofDropped.stream()
+            .skip(1)
+            .filter(copy -> !UNMARKED.equals(drops.get(copy.identity())))
+            .filter(copy -> !isHeirOf(heir, copy.identity()))
+            .toList();
+    return new Split(dropped, heir, null, later, ofHeir.subList(1, ofHeir.size()));
+  }
+
+  /// Returns the identities that rebuilds have given a table, directly or one after the other.
+  private Set<String> successorsOf(String identity) {
+    var successors = reachable(identity, ofKinds(Kind.COPIED_TO).toList(), false);
+    successors.remove(identity);
+    return successors;
+  }
+
+  /// Returns the live identities that must yield to another one of the same table.
   List<String> duplicates() {
     return splitTables().stream()
         .map(identities -> identities.stream().filter(tables::isLive).toList())
@@ -94,20 +194,39 @@ final class TableLineage {
         .toList();
   }
 
-  /// An original yields to its copy and never the reverse, because a drop of the original may be on its way.
-  /// Otherwise the greatest of the heirs that nodes have created wins.
+  /// No two identities yield to each other, even if nodes know different relations. An heir that a node
+  /// has created yields to a client's table, and an original yields to its copy.
   private boolean yieldsTo(String one, String other) {
-    if (one.equals(other) || !Name.of(tables.requestedName(one)).is(tables.requestedName(other))) {
-      return false;
+    if (isCreatedAsHeir(other)) {
+      return isCreatedAsHeir(one) && one.compareTo(other) < 0;
     }
-    return isCopiedTo(one, other)
-        || !isCopiedTo(other, one)
-            && isCreatedAsHeir(other)
-            && (!isCreatedAsHeir(one) || one.compareTo(other) < 0);
+    return (isCreatedAsHeir(one) || successorsOf(one).contains(other))
+        && !Collections.disjoint(givenNames(one), givenNames(other));
   }
 
-  private boolean isCopiedTo(String original, String copy) {
-    return reachable(original, ofKinds(Kind.COPIED_TO).toList(), false).contains(copy);
+  /// Returns the names of a table, except for the temporary one with which a copy is created.
+  private List<String> givenNames(String identity) {
+    List<String> names =
+        naming.rows(identity).namesOf(SchemaElement.Id.TABLE, Identities.initialName(identity));
+    return names.size() == 1 ? names : names.subList(1, names.size());
+  }
+
+  private boolean isHeirOf(String heir, String dropped) {
+    return ofKinds(Kind.HEIR_OF)
+        .anyMatch(relation -> relation.table().equals(heir) && relation.other().equals(dropped));
+  }
+
+  /// Returns whether a rebuild has given a name to some identity of a table, to leave its own to the copy.
+  boolean isTemporaryName(String identity, String name) {
+    Set<String> identities =
+        reachable(identity, ofKinds(Kind.COPIED_TO, Kind.HEIR_OF).toList(), true);
+    return ofKinds(Kind.AFTER_RENAME)
+        .filter(relation -> relation.name().equals(name) && identities.contains(relation.other()))
+        .filter(relation -> !successorsOf(relation.table()).contains(relation.other()))
+        .anyMatch(
+            relation ->
+                identities.contains(relation.table())
+                    || markOfDrop(relation.table()).equals(drops.get(relation.other())));
   }
 
   private boolean isCreatedAsHeir(String identity) {
@@ -176,12 +295,13 @@ final class TableLineage {
   private Stream<Rebuild> possibleRebuilds() {
     return ofKinds(Kind.AFTER_DROP)
         .filter(relation -> isRenamed(relation.table()))
+        .filter(relation -> !isHeirOf(relation.table(), relation.other()))
         .flatMap(
             relation ->
                 Stream.of(
                     new Rebuild(relation.other(), relation.table(), false),
                     new Rebuild(relation.table(), relation.other(), true)))
-        .filter(rebuild -> !rebuild.isRenamedFirst() || !isRenamed(rebuild.copy()));
+        .filter(rebuild -> !isRenamed(rebuild.copy()) || wasReplaced(rebuild));
   }
 
   private boolean isRenamed(String identity) {

@@ -14,9 +14,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// Runs the whole-system simulation. `-Dverdigris.sim.seeds=N` runs N seeds.
 @Tag("long")
 public class SystemSimulationTest {
-  /// It finds a fault that is not fixed yet; see `docs/internals/system-simulation.md#open-fault`.
-  public static final long SEED_WITH_OPEN_FAULT = 5;
-
   private static final int SEEDS = 40;
 
   /// From this many seeds on, they must together reach every pair of features, rare state and size threshold.
@@ -25,15 +22,7 @@ public class SystemSimulationTest {
   private static int seedsBefore;
 
   static LongStream seeds() {
-    return LongStream.rangeClosed(1, Long.getLong("verdigris.sim.seeds", SEEDS))
-        .filter(seed -> seed != SEED_WITH_OPEN_FAULT);
-  }
-
-  /// The rule has no exception for this fault. Once it is fixed, the seed belongs with the others again.
-  @Test
-  void findsThatASplitTableLosesALaterRename() {
-    assertThat(WholeSystem.findFailure(SEED_WITH_OPEN_FAULT, SystemCluster::new).orElseThrow())
-        .hasMessageContainingAll("TABLES_SURVIVE", "people3", "the tables [people]");
+    return LongStream.rangeClosed(1, Long.getLong("verdigris.sim.seeds", SEEDS));
   }
 
   @ParameterizedTest

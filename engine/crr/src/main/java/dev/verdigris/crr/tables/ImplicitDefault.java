@@ -52,15 +52,20 @@ public record ImplicitDefault(String value, boolean isDefault) {
   /// ignores, such as `CONSTRAINT "__vg_unwritten 'a'"`.
   public static ColumnDefinition preserve(ColumnDefinition before, ColumnDefinition after) {
     String previousValue = of(before).value();
-    List<Constraint> constraints =
-        after.constraints().stream().filter(constraint -> !isMarker(constraint)).toList();
-    var plain = new ColumnDefinition(after.name(), after.type(), constraints, after.span());
+    ColumnDefinition plain = withoutMarker(after);
     boolean isForbiddenNull =
         previousValue.equals(of(UNCONSTRAINED_COLUMN).value())
-            && constraints.stream().anyMatch(Constraint.NotNull.class::isInstance);
+            && plain.constraints().stream().anyMatch(Constraint.NotNull.class::isInstance);
     return isForbiddenNull || of(plain).value().equals(previousValue)
         ? plain
         : withValue(plain, previousValue);
+  }
+
+  /// Removes what [#preserve] has recorded.
+  public static ColumnDefinition withoutMarker(ColumnDefinition column) {
+    List<Constraint> constraints =
+        column.constraints().stream().filter(constraint -> !isMarker(constraint)).toList();
+    return new ColumnDefinition(column.name(), column.type(), constraints, column.span());
   }
 
   /// Records an implicit default in the definition of a column that has no such record.

@@ -3,18 +3,13 @@ package dev.verdigris.store.database;
 import static dev.verdigris.store.database.ReplicaGroup.run;
 import static dev.verdigris.store.database.Rows.text;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.verdigris.model.Changeset;
 import dev.verdigris.schema.SchemaView;
-import dev.verdigris.store.replica.WriteSession;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.Random;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -25,24 +20,17 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Tests that nodes which run the same migrations end with one table that has the rows of all,
 /// although one rebuilds the table in place and another replaces it.
 class ReplayedMigrationTest {
-  private static final String OFF = "PRAGMA foreign_keys = OFF";
   private static final String CREATE = "CREATE TABLE t(id INTEGER PRIMARY KEY, name TEXT)";
   private static final List<String> CREATE_AND_RENAME =
       List.of(CREATE.replace(" t(", " initial("), "ALTER TABLE initial RENAME TO t");
   private static final String COLUMNS = "id INTEGER PRIMARY KEY, name TEXT NOT NULL";
   private static final String ROWS = "SELECT id, name FROM t ORDER BY id";
+  private static final String DISCARDED = "SELECT cause, value FROM verdigris_discarded_writes";
   private static final String REVIVED =
       "SELECT table_name, key FROM verdigris_discarded_writes WHERE cause = 'revived'";
   private static final String TABLES =
       "SELECT name FROM sqlite_schema WHERE type = 'table' AND name NOT GLOB '*__vg_*'"
           + " AND name NOT GLOB 'verdigris_*' ORDER BY 1";
-
-  /// What a tool sends as one transaction.
-  enum Unit {
-    HISTORY,
-    MIGRATION,
-    STATEMENT
-  }
 
   private final ReplicaGroup group = new ReplicaGroup();
   private final Replica a = group.open();
@@ -53,20 +41,9 @@ class ReplayedMigrationTest {
     group.close();
   }
 
-  private static List<Changeset> migrate(Replica replica, Unit unit, List<List<String>> history) {
-    List<String> statements = history.stream().flatMap(List::stream).toList();
-    List<List<String>> transactions =
-        switch (unit) {
-          case HISTORY -> List.of(statements);
-          case MIGRATION -> history;
-          case STATEMENT -> statements.stream().map(List::of).toList();
-        };
-    var changesets = new ArrayList<Changeset>();
-    for (List<String> transaction : transactions) {
-      changesets.addAll(
-          run(replica, Stream.concat(Stream.of(OFF), transaction.stream()).toArray(String[]::new)));
-    }
-    return changesets;
+  private static List<Changeset> migrate(
+      Replica replica, MigrationUnit unit, List<List<String>> history) {
+    return unit.migrate(replica, history);
   }
 
   private static List<List<String>> createAndRebuild(RebuildOrder order) {
@@ -88,14 +65,15 @@ class ReplayedMigrationTest {
         .flatMap(
             order ->
                 Stream.of(
-                    Arguments.of(order, Unit.STATEMENT, Unit.MIGRATION),
-                    Arguments.of(order, Unit.STATEMENT, Unit.HISTORY),
-                    Arguments.of(order, Unit.MIGRATION, Unit.STATEMENT)));
+                    Arguments.of(order, MigrationUnit.STATEMENT, MigrationUnit.MIGRATION),
+                    Arguments.of(order, MigrationUnit.STATEMENT, MigrationUnit.HISTORY),
+                    Arguments.of(order, MigrationUnit.MIGRATION, MigrationUnit.STATEMENT)));
   }
 
   @ParameterizedTest
   @MethodSource("ordersAndUnits")
-  void newNodeThatReplaysTheHistoryAddsItsRows(RebuildOrder order, Unit first, Unit replayed) {
+  void newNodeThatReplaysTheHistoryAddsItsRows(
+      RebuildOrder order, MigrationUnit first, MigrationUnit replayed) {
     migrate(a, first, createAndRebuild(order));
     run(a, "INSERT INTO t VALUES (1, 'a')");
     migrate(b, replayed, createAndRebuild(order));
@@ -107,7 +85,8 @@ class ReplayedMigrationTest {
 
   @ParameterizedTest
   @MethodSource("ordersAndUnits")
-  void twoNodesThatRebuildAtOnceKeepTheRowsOfBoth(RebuildOrder order, Unit one, Unit other) {
+  void twoNodesThatRebuildAtOnceKeepTheRowsOfBoth(
+      RebuildOrder order, MigrationUnit one, MigrationUnit other) {
     b.apply(run(a, CREATE, "INSERT INTO t VALUES (1, 'both')"));
     migrate(a, one, List.of(order.rebuild(COLUMNS)));
     run(a, "INSERT INTO t VALUES (2, 'a')");
@@ -119,7 +98,8 @@ class ReplayedMigrationTest {
 
   @ParameterizedTest
   @MethodSource("ordersAndUnits")
-  void tableThatWasCreatedUnderAnotherNameKeepsAllRows(RebuildOrder order, Unit one, Unit other) {
+  void tableThatWasCreatedUnderAnotherNameKeepsAllRows(
+      RebuildOrder order, MigrationUnit one, MigrationUnit other) {
     b.apply(run(a, CREATE_AND_RENAME.toArray(String[]::new)));
     migrate(a, one, List.of(order.rebuild(COLUMNS)));
     run(a, "INSERT INTO t VALUES (1, 'a')");
@@ -131,8 +111,8 @@ class ReplayedMigrationTest {
 
   /// Leaves `a` with the original, and `b` with the copy.
   private void split() {
-    migrate(a, Unit.MIGRATION, createAndRebuild(RebuildOrder.RENAME_LAST));
-    migrate(b, Unit.STATEMENT, createAndRebuild(RebuildOrder.RENAME_LAST));
+    migrate(a, MigrationUnit.MIGRATION, createAndRebuild(RebuildOrder.RENAME_LAST));
+    migrate(b, MigrationUnit.STATEMENT, createAndRebuild(RebuildOrder.RENAME_LAST));
   }
 
   @Test
@@ -151,6 +131,77 @@ class ReplayedMigrationTest {
     run(b, "INSERT INTO t VALUES (2, 'b')");
 
     assertOnAll("SELECT title FROM t ORDER BY id", "a b");
+  }
+
+  @Test
+  void renameOfTheTableAndDropOfAColumnReachTheHeir() {
+    split();
+    run(
+        a,
+        "ALTER TABLE t ADD n INT",
+        "ALTER TABLE t DROP COLUMN name",
+        "ALTER TABLE t RENAME TO u");
+    run(b, "INSERT INTO t VALUES (2, 'b')");
+
+    assertOnAll(TABLES, "u");
+    assertOnAll("SELECT * FROM u", "2,null");
+    assertThat(group.all()).map(node -> text(node, DISCARDED)).contains("drop,b");
+  }
+
+  @Test
+  void laterDropOfTheTableReachesTheHeir() {
+    split();
+    run(a, "DROP TABLE t");
+    run(b, "INSERT INTO t VALUES (2, 'b')");
+
+    assertOnAll(TABLES, "");
+    assertThat(group.all()).map(node -> text(node, DISCARDED)).contains("drop,b");
+  }
+
+  @Test
+  void ddlOnTheHeirIsNotUndoneByWhatItHasReceived() {
+    split();
+    run(a, "ALTER TABLE t ADD n INT", "CREATE INDEX i ON t(name)", "ALTER TABLE t RENAME TO u");
+    run(a, "ALTER TABLE u DROP COLUMN n", "DROP INDEX i");
+    group.syncAll();
+
+    run(b, "ALTER TABLE u RENAME TO t", "ALTER TABLE t ADD n INT", "CREATE INDEX i ON t(name)");
+    run(b, "INSERT INTO t VALUES (1, 'b', 7)");
+
+    assertOnAll("SELECT n FROM t INDEXED BY i", "7");
+  }
+
+  @Test
+  void rowThatOvertakesItsColumnKeepsItsValue() {
+    split();
+    Peers.sendMissing(a, b);
+    List<Changeset> column = run(a, "ALTER TABLE t ADD n INT");
+
+    b.apply(run(a, "INSERT INTO t VALUES (1, 'a', 7)"));
+    b.apply(column);
+
+    assertThat(text(b, "SELECT n FROM t")).isEqualTo("7");
+  }
+
+  @Test
+  void replayFailsOnANodeThatHasOnlyTheDropOfTheTable() {
+    List<Changeset> creation = run(a, CREATE);
+    b.apply(run(a, "DROP TABLE t"));
+
+    assertThatThrownBy(() -> run(b, CREATE)).hasMessageContaining("only a part of its history");
+    b.apply(creation);
+    run(b, CREATE);
+    assertOnAll(TABLES, "t");
+  }
+
+  @Test
+  void replayFailsOnANodeThatHasOnlyTheRenameOfAColumn() {
+    run(a, CREATE, "ALTER TABLE t ADD n INT");
+    b.apply(run(a, "ALTER TABLE t RENAME n TO m"));
+    run(b, CREATE);
+
+    assertThatThrownBy(() -> run(b, "ALTER TABLE t ADD n INT"))
+        .hasMessageContaining("only a part of its history");
   }
 
   @Test
@@ -230,10 +281,10 @@ class ReplayedMigrationTest {
   @Test
   void copySurvivesIfItArrivesBeforeTheDropOfAnOriginalWithItsName() {
     b.apply(run(a, CREATE_AND_RENAME.toArray(String[]::new)));
-    migrate(a, Unit.MIGRATION, List.of(RebuildOrder.RENAME_FIRST.rebuild(COLUMNS)));
+    migrate(a, MigrationUnit.MIGRATION, List.of(RebuildOrder.RENAME_FIRST.rebuild(COLUMNS)));
     run(a, "INSERT INTO t VALUES (1, 'a')");
     List<Changeset> steps =
-        migrate(b, Unit.STATEMENT, List.of(RebuildOrder.RENAME_FIRST.rebuild(COLUMNS)));
+        migrate(b, MigrationUnit.STATEMENT, List.of(RebuildOrder.RENAME_FIRST.rebuild(COLUMNS)));
 
     a.apply(steps.subList(1, 2));
 
@@ -243,12 +294,12 @@ class ReplayedMigrationTest {
   @Test
   void rebuildsOfTwoTablesWithOneNameForTheCopyStayApart() {
     b.apply(run(a, CREATE, CREATE.replace(" t(", " u(")));
-    migrate(a, Unit.MIGRATION, List.of(RebuildOrder.RENAME_LAST.rebuild(COLUMNS)));
+    migrate(a, MigrationUnit.MIGRATION, List.of(RebuildOrder.RENAME_LAST.rebuild(COLUMNS)));
     List<String> ofOther =
         RebuildOrder.RENAME_LAST.rebuild(COLUMNS).stream()
             .map(it -> it.replaceAll(" t$", " u"))
             .toList();
-    migrate(b, Unit.STATEMENT, List.of(ofOther));
+    migrate(b, MigrationUnit.STATEMENT, List.of(ofOther));
     run(a, "INSERT INTO t VALUES (1, 'a')");
     run(b, "DROP TABLE t");
 
@@ -257,7 +308,7 @@ class ReplayedMigrationTest {
   }
 
   /// Returns the versions of a node of release 0.7.0 that has created the table, rebuilt it in place,
-  /// and then run more statements. It drops the copy, and marks no drop.
+  /// and then run more statements.
   private List<Changeset> rebuildAsEarlierRelease(RebuildOrder order, String... later) {
     return rebuildAsEarlierRelease(List.of(CREATE), order, later);
   }
@@ -266,24 +317,7 @@ class ReplayedMigrationTest {
       List<String> creation, RebuildOrder order, String... later) {
     Replica old = group.open();
     run(old, creation.toArray(String[]::new));
-    List<String> steps =
-        order == RebuildOrder.RENAME_LAST
-            ? List.of("CREATE TABLE new_t(" + COLUMNS + ")", "DROP TABLE new_t")
-            : List.of(
-                "ALTER TABLE t RENAME TO old",
-                "CREATE TABLE t(" + COLUMNS + ")",
-                "DROP TABLE t",
-                "ALTER TABLE old RENAME TO t");
-    old.transact(
-        session -> {
-          steps.forEach(session::execute);
-          ((WriteSession) session)
-              .writeProtected(
-                  connection ->
-                      connection.exec(
-                          "UPDATE __vg_schema SET definition = '' WHERE kind = 'TABLE DROPPED'"));
-          return true;
-        });
+    EarlierRelease.rebuild(old, order, COLUMNS);
     Stream.of(later).forEach(statement -> run(old, statement));
     return Peers.writtenBy(old);
   }
@@ -294,7 +328,8 @@ class ReplayedMigrationTest {
     a.apply(rebuildAsEarlierRelease(order, "ALTER TABLE t ADD n INT DEFAULT 7"));
     run(a, "INSERT INTO t VALUES (1, 'a', 1)");
 
-    migrate(b, Unit.STATEMENT, createAndRebuild(order)).forEach(each -> a.apply(List.of(each)));
+    migrate(b, MigrationUnit.STATEMENT, createAndRebuild(order))
+        .forEach(each -> a.apply(List.of(each)));
     run(b, "INSERT INTO t VALUES (2, 'b')");
 
     assertOnAll("SELECT id, name, n FROM t ORDER BY id", "1,a,1 2,b,7");
@@ -306,7 +341,7 @@ class ReplayedMigrationTest {
   void emptyTableSurvivesAReplacingReplay(RebuildOrder order) {
     a.apply(rebuildAsEarlierRelease(order));
 
-    a.apply(migrate(b, Unit.STATEMENT, createAndRebuild(order)));
+    a.apply(migrate(b, MigrationUnit.STATEMENT, createAndRebuild(order)));
 
     assertOnAll(TABLES, "t");
   }
@@ -314,7 +349,7 @@ class ReplayedMigrationTest {
   @ParameterizedTest
   @EnumSource(names = {"RENAME_LAST", "RENAME_FIRST"})
   void replacedTableSurvivesAReplayByAnEarlierRelease(RebuildOrder order) {
-    migrate(a, Unit.STATEMENT, createAndRebuild(order));
+    migrate(a, MigrationUnit.STATEMENT, createAndRebuild(order));
     run(a, "INSERT INTO t VALUES (1, 'a')");
 
     a.apply(rebuildAsEarlierRelease(order, "INSERT INTO t VALUES (2, 'old')"));
@@ -329,7 +364,9 @@ class ReplayedMigrationTest {
     run(a, "INSERT INTO t VALUES (1, 'a')");
 
     migrate(
-        b, Unit.STATEMENT, List.of(CREATE_AND_RENAME, RebuildOrder.RENAME_FIRST.rebuild(COLUMNS)));
+        b,
+        MigrationUnit.STATEMENT,
+        List.of(CREATE_AND_RENAME, RebuildOrder.RENAME_FIRST.rebuild(COLUMNS)));
     run(b, "INSERT INTO t VALUES (2, 'b')");
 
     assertOnAll(ROWS, "1,a 2,b");
@@ -339,7 +376,7 @@ class ReplayedMigrationTest {
   @ValueSource(booleans = {false, true})
   void dropOfARebuiltTableWinsOverAConcurrentInsert(boolean isReplaced) {
     if (isReplaced) {
-      migrate(a, Unit.STATEMENT, createAndRebuild(RebuildOrder.RENAME_LAST));
+      migrate(a, MigrationUnit.STATEMENT, createAndRebuild(RebuildOrder.RENAME_LAST));
     } else {
       rebuildAsEarlierRelease(RebuildOrder.RENAME_FIRST);
     }
@@ -349,57 +386,5 @@ class ReplayedMigrationTest {
     run(b, "INSERT INTO t VALUES (1, 'late')");
 
     assertOnAll(TABLES, "");
-  }
-
-  static LongStream seeds() {
-    return LongStream.rangeClosed(1, 20);
-  }
-
-  @Tag("long")
-  @ParameterizedTest
-  @MethodSource("seeds")
-  void nodesThatRunARandomHistoryInAnyWayKeepAllRows(long seed) {
-    var random = new Random(seed);
-    List<List<String>> history = randomHistory(random);
-    List<Replica> nodes = List.of(a, b, group.open());
-    var versions = new ArrayList<Changeset>();
-    for (Replica node : nodes) {
-      for (int start = 0; start < history.size(); ) {
-        int end = random.nextInt(start, history.size()) + 1;
-        Unit unit = Unit.values()[random.nextInt(Unit.values().length)];
-        versions.addAll(migrate(node, unit, history.subList(start, end)));
-        start = end;
-      }
-      int id = nodes.indexOf(node);
-      versions.addAll(run(node, "INSERT INTO t(id, name) VALUES (%d, 'n%<d')".formatted(id)));
-    }
-
-    for (Replica node : nodes) {
-      Collections.shuffle(versions, random);
-      versions.forEach(version -> node.apply(List.of(version)));
-    }
-
-    assertOnAll(ROWS, "0,n0 1,n1 2,n2");
-    assertOnAll(TABLES, "t");
-  }
-
-  private static List<List<String>> randomHistory(Random random) {
-    var history =
-        new ArrayList<>(List.of(random.nextBoolean() ? List.of(CREATE) : CREATE_AND_RENAME));
-    String columns = COLUMNS;
-    for (int step = 0; step < 4; step++) {
-      switch (random.nextInt(6)) {
-        case 0 -> {
-          columns += ", c" + step + " INT";
-          history.add(List.of("ALTER TABLE t ADD c" + step + " INT"));
-        }
-        case 1 -> history.add(List.of("DROP TABLE t", "CREATE TABLE t(" + columns + ")"));
-        default ->
-            history.add(
-                RebuildOrder.values()[random.nextInt(RebuildOrder.values().length)].rebuild(
-                    columns));
-      }
-    }
-    return history;
   }
 }
