@@ -2,6 +2,7 @@ package dev.verdigris.node;
 
 import dev.verdigris.batching.BatchPolicy;
 import dev.verdigris.net.FailureReason;
+import dev.verdigris.net.tls.IpText;
 import dev.verdigris.net.tls.KeyFiles;
 import dev.verdigris.net.tls.TlsFiles;
 import dev.verdigris.node.VerdigrisException.Code;
@@ -167,7 +168,7 @@ public final class NodeBuilder {
     if (tls == null && !insecure && !listen.getAddress().isLoopbackAddress()) {
       throw new IllegalStateException(
           "listening on "
-              + listen.getAddress().getHostAddress()
+              + IpText.of(listen.getAddress())
               + " without TLS would let anyone on the network read and write the data; call"
               + " tls(...), or insecure() on a trusted network");
     }

@@ -9,6 +9,7 @@ import dev.verdigris.discovery.xds.XdsConfig;
 import dev.verdigris.http.component.ApiSettings;
 import dev.verdigris.net.FailureReason;
 import dev.verdigris.net.tls.CertificateValidator;
+import dev.verdigris.net.tls.IpText;
 import dev.verdigris.net.tls.KeyFiles;
 import dev.verdigris.net.tls.ListenerIdentity;
 import dev.verdigris.net.tls.Revocations;
@@ -105,7 +106,7 @@ public final class CertificateChecks {
                 remediesFor(files.server()).equals(MANAGED_NODE)
                     ? MANAGED_NODE.expired()
                     : "generate a certificate for this address: `verdigris tls server generate "
-                        + advertised.getHostAddress()
+                        + IpText.of(advertised)
                         + "`"));
       }
     } catch (TlsException | IllegalArgumentException problem) {

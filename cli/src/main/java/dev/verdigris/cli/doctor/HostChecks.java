@@ -4,6 +4,7 @@ import dev.verdigris.config.AddressText;
 import dev.verdigris.config.Config;
 import dev.verdigris.net.FailureReason;
 import dev.verdigris.net.HostAddresses;
+import dev.verdigris.net.tls.IpText;
 import dev.verdigris.schema.Ddl;
 import dev.verdigris.store.DiskSpace;
 import java.io.IOException;
@@ -178,7 +179,7 @@ public final class HostChecks {
       findings.add(
           Finding.notice(
               "the network interface for "
-                  + bound.getHostAddress()
+                  + IpText.of(bound)
                   + " cannot be inspected: "
                   + FailureReason.of(failure),
               "inspect it with `ip link`"));
@@ -191,7 +192,7 @@ public final class HostChecks {
       findings.add(
           Finding.fault(
               "gossip.bind_addr is "
-                  + bound.getHostAddress()
+                  + IpText.of(bound)
                   + ", which is not assigned to any interface on this host",
               "use an address that `ip address` lists, or 0.0.0.0"));
     } else {

@@ -15,7 +15,7 @@ record HostNames(List<HostReply> hosts) {
   /// Returns `NAME at ADDRESS`, or only the address if no named host has it.
   String at(String address) {
     return hosts.stream()
-        .filter(host -> host.address().equals(address) && !host.name().equals(address))
+        .filter(host -> host.address().equals(address) && !host.name().contains(":"))
         .findFirst()
         .map(host -> TerminalText.visible(host.name()) + " at " + address)
         .orElse(address);

@@ -3,11 +3,11 @@ package dev.verdigris.cli.security;
 import dev.verdigris.cli.support.CliCommand;
 import dev.verdigris.net.tls.CertificateFiles;
 import dev.verdigris.net.tls.CertificateNames;
+import dev.verdigris.net.tls.IpText;
 import dev.verdigris.net.tls.Revocations;
 import dev.verdigris.net.tls.Revocations.RevocationList;
 import dev.verdigris.net.tls.TlsException;
 import java.io.PrintWriter;
-import java.net.InetAddress;
 import java.nio.file.Path;
 import java.security.cert.X509CRLEntry;
 import java.security.cert.X509Certificate;
@@ -89,9 +89,7 @@ final class TlsInspectCommand extends CliCommand implements Callable<Integer> {
   private static void print(Path file, X509Certificate certificate, PrintWriter out) {
     CertificateNames names = CertificateNames.of(certificate);
     String allNames =
-        Stream.concat(
-                names.addresses().stream().map(InetAddress::getHostAddress),
-                names.dnsNames().stream())
+        Stream.concat(names.addresses().stream().map(IpText::of), names.dnsNames().stream())
             .collect(Collectors.joining(", "));
     boolean isAuthority = certificate.getBasicConstraints() >= 0;
     out.print(

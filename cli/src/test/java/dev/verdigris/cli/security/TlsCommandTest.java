@@ -127,7 +127,7 @@ class TlsCommandTest {
     assertThat(server.getSerialNumber()).isNotEqualTo(original.getSerialNumber());
     assertThat(CertificateNames.of(server)).isEqualTo(CertificateNames.of(original));
     assertThat(cli.execute("tls", "inspect", file("server_cert.pem").toString())).isZero();
-    assertThat(cli.out()).contains("names:       127.0.0.1, 0:0:0:0:0:0:0:1", "days left)");
+    assertThat(cli.out()).contains("names:       127.0.0.1, ::1", "days left)");
     assertThat(
             cli.execute(
                 "tls",

@@ -74,14 +74,41 @@ public record NodeAddress(long high, long low, int port) implements Comparable<N
     return 31 * (31 * Long.hashCode(high) + Long.hashCode(low)) + port;
   }
 
-  /// Returns `a.b.c.d:port`, or `[x:x:x:x:x:x:x:x]:port` without zero compression.
+  /// Returns `a.b.c.d:port` or `[ip]:port`.
   @Override
   public String toString() {
-    return (isIpv4() ? ipText() : "[" + ipText() + "]") + ":" + port;
+    return withPort(ipText());
   }
 
-  /// Returns the IP address alone. An IPv6 address has all eight groups.
+  /// Returns the same as [#toString], but with all eight groups of an IPv6 address. It is the name of a
+  /// host that has no other.
+  public String expandedText() {
+    return withPort(expandedIpText());
+  }
+
+  private String withPort(String ip) {
+    return (isIpv4() ? ip : "[" + ip + "]") + ":" + port;
+  }
+
+  /// Returns the IP address alone, in the canonical form of RFC 5952.
   public String ipText() {
+    String text = expandedIpText();
+    if (isIpv4()) {
+      return text;
+    }
+    String padded = ":" + text + ":";
+    for (int groups = 8; groups >= 2; groups--) { // the first of the longest runs of zeros
+      int start = padded.indexOf(":0".repeat(groups) + ":");
+      if (start >= 0) {
+        return text.substring(0, Math.max(0, start - 1))
+            + "::"
+            + text.substring(Math.min(text.length(), start + 2 * groups));
+      }
+    }
+    return text;
+  }
+
+  private String expandedIpText() {
     byte[] ip = ip();
     var text = new StringBuilder();
     if (ip.length == 4) {

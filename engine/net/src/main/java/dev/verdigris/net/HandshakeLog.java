@@ -1,6 +1,7 @@
 package dev.verdigris.net;
 
 import dev.verdigris.net.tls.CertificateValidator;
+import dev.verdigris.net.tls.IpText;
 import dev.verdigris.net.tls.RejectedCertificateException;
 import io.netty.handler.ssl.NotSslRecordException;
 import java.io.IOException;
@@ -31,9 +32,7 @@ public final class HandshakeLog {
   /// Logs a failure, unless the client only disconnected, as a load balancer's port check does.
   public void recordFailure(@Nullable SocketAddress client, Throwable failure) {
     String host =
-        client instanceof InetSocketAddress address
-            ? address.getAddress().getHostAddress()
-            : "unknown";
+        client instanceof InetSocketAddress address ? IpText.of(address.getAddress()) : "unknown";
     String origin = "listener=" + section + " from=" + host;
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       if (cause instanceof RejectedCertificateException rejection) {

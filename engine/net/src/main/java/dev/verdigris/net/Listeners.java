@@ -1,5 +1,6 @@
 package dev.verdigris.net;
 
+import dev.verdigris.net.tls.IpText;
 import io.netty.channel.Channel;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
@@ -146,7 +147,7 @@ public final class Listeners {
                     Level.INFO,
                     "closed the socket of a removed address key={0} address={1}",
                     key,
-                    each.getKey().getHostAddress());
+                    IpText.of(each.getKey()));
               }
               return gone;
             });
@@ -164,13 +165,13 @@ public final class Listeners {
           started ? Level.INFO : Level.DEBUG,
           "listening on a new address key={0} address={1}",
           key,
-          each.getHostAddress());
+          IpText.of(each));
     } catch (IOException notYet) { // for example during IPv6 duplicate address detection
       LOG.log(
           Level.DEBUG,
           "cannot listen on a new address yet key={0} address={1} reason={2}",
           key,
-          each.getHostAddress(),
+          IpText.of(each),
           FailureReason.of(notYet));
     }
   }

@@ -1,6 +1,7 @@
 package dev.verdigris.node.transport;
 
 import dev.verdigris.model.NodeAddress;
+import dev.verdigris.net.tls.IpText;
 import dev.verdigris.node.lifecycle.NodeException;
 import java.net.Inet6Address;
 import java.net.InetAddress;
@@ -46,9 +47,7 @@ public final class Addresses {
           throw new NodeException(
               "gossip.bind_addr is a wildcard address, and this host has several addresses; set"
                   + " gossip.external_addr to the one that peers can reach: "
-                  + candidates.stream()
-                      .map(InetAddress::getHostAddress)
-                      .collect(Collectors.joining(", ")));
+                  + candidates.stream().map(IpText::of).collect(Collectors.joining(", ")));
     };
   }
 

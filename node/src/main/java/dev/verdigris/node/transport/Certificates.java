@@ -2,6 +2,7 @@ package dev.verdigris.node.transport;
 
 import dev.verdigris.net.FailureReason;
 import dev.verdigris.net.tls.CertificateValidator;
+import dev.verdigris.net.tls.IpText;
 import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.net.tls.TlsFiles;
 import dev.verdigris.net.tls.TlsIdentity;
@@ -137,7 +138,7 @@ public final class Certificates implements AutoCloseable {
           Level.WARNING,
           "peers are not authenticated because TLS is not configured, so any process that can reach"
               + " {0} can join the cluster",
-          advertised.getHostAddress());
+          IpText.of(advertised));
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.verdigris.node.transport;
 
+import dev.verdigris.net.tls.IpText;
 import dev.verdigris.node.status.ProblemCode;
 import dev.verdigris.node.status.ProblemRegistry;
 import java.lang.System.Logger.Level;
@@ -41,7 +42,7 @@ public final class FirewallReporter {
           "incoming connections to this node time out; allow UDP and TCP to port "
               + advertised.getPort()
               + " of "
-              + advertised.getAddress().getHostAddress()
+              + IpText.of(advertised.getAddress())
               + " from "
               + count(peers),
           peers);

@@ -25,7 +25,7 @@ class BootstrapTest {
     assertThat(resolve("127.0.0.1", 1, "10.0.0.1:8787", "10.0.0.2"))
         .containsExactly("10.0.0.1:8787", "10.0.0.2:4001");
     assertThat(resolve("::1", 1, "[2001:db8::1]:9", "2001:db8::2"))
-        .containsExactly("[2001:db8:0:0:0:0:0:1]:9", "[2001:db8:0:0:0:0:0:2]:4001");
+        .containsExactly("[2001:db8::1]:9", "[2001:db8::2]:4001");
   }
 
   @Test
@@ -110,7 +110,7 @@ class BootstrapTest {
   void queriesRecordsOfTheLocalIpFamily() throws IOException {
     try (var dns = DnsServer.answering("2001:db8::7", "2001:db8::8")) {
       assertThat(resolve("::1", 1, "nodes.cluster.test@" + dns.address()))
-          .containsExactlyInAnyOrder("[2001:db8:0:0:0:0:0:7]:4001", "[2001:db8:0:0:0:0:0:8]:4001");
+          .containsExactlyInAnyOrder("[2001:db8::7]:4001", "[2001:db8::8]:4001");
     }
   }
 

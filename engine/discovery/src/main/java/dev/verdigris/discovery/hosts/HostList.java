@@ -70,7 +70,7 @@ final class HostList {
     for (MemberView member : members.values()) {
       ActorId actor = member.identity().actor();
       NodeAddress address = member.identity().address();
-      obsolete.add(address.toString());
+      obsolete.add(address.expandedText());
       if (listed.contains(actor)) {
         continue;
       }
@@ -79,7 +79,7 @@ final class HostList {
       boolean isActive = member.liveness().isActive();
       boolean isLost = !isActive && isLastKnown.test(actor);
       add(
-          before != null && isNamed ? before.name() : address.toString(),
+          before != null && isNamed ? before.name() : address.expandedText(),
           actor,
           before != null && isNamed ? before.address() : address.ipText(),
           isActive ? State.ALIVE : isLost ? State.UNREACHABLE : State.DOWN,

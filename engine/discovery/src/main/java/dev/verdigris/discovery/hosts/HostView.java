@@ -181,7 +181,7 @@ public final class HostView implements AutoCloseable {
   }
 
   private String ownName() {
-    return catalog == null ? node.gossipAddress().toString() : catalog.localNode().name();
+    return catalog == null ? node.gossipAddress().expandedText() : catalog.localNode().name();
   }
 
   private void addSelf(HostList list) {

@@ -44,9 +44,7 @@ public record CertificateNames(List<InetAddress> addresses, List<String> dnsName
     String listed =
         addresses.isEmpty()
             ? "no IP address"
-            : addresses.stream()
-                .map(InetAddress::getHostAddress)
-                .collect(Collectors.joining(", ", "only ", ""));
+            : addresses.stream().map(IpText::of).collect(Collectors.joining(", ", "only ", ""));
     return Optional.of(
         "the certificate contains "
             + listed
@@ -55,7 +53,7 @@ public record CertificateNames(List<InetAddress> addresses, List<String> dnsName
                 : ", and none of its DNS names "
                     + dnsNames
                     + " resolves to "
-                    + address.getHostAddress()));
+                    + IpText.of(address)));
   }
 
   private static boolean resolvesTo(String name, InetAddress address) {

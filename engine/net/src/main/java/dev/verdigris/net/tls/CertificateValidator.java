@@ -87,7 +87,7 @@ public final class CertificateValidator {
             reason ->
                 problems.add(
                     "gossip.tls.cert_file: peers connect to "
-                        + advertised.getHostAddress()
+                        + IpText.of(advertised)
                         + ", but "
                         + reason));
     Credentials client = identity.client();

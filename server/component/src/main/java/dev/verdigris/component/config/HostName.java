@@ -1,5 +1,6 @@
 package dev.verdigris.component.config;
 
+import dev.verdigris.net.tls.IpText;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
@@ -78,9 +79,7 @@ public final class HostName {
     if (candidates.size() > 1) {
       throw new ResolutionException(
           "has several addresses; specify one of "
-              + candidates.stream()
-                  .map(InetAddress::getHostAddress)
-                  .collect(Collectors.joining(", ")));
+              + candidates.stream().map(IpText::of).collect(Collectors.joining(", ")));
     }
     return candidates.getFirst();
   }

@@ -1,5 +1,6 @@
 package dev.verdigris.component.config;
 
+import dev.verdigris.net.tls.IpText;
 import java.math.BigDecimal;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -73,7 +74,7 @@ public final class Types {
 
   /// Returns an address as the TOML string that [#ADDRESS] reads.
   public static String quoted(InetSocketAddress address) {
-    String ip = address.getAddress().getHostAddress();
+    String ip = IpText.of(address.getAddress());
     return '"' + (ip.contains(":") ? "[" + ip + "]" : ip) + ":" + address.getPort() + '"';
   }
 

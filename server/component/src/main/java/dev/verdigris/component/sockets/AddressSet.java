@@ -2,6 +2,7 @@ package dev.verdigris.component.sockets;
 
 import dev.verdigris.net.FailureReason;
 import dev.verdigris.net.HostAddresses;
+import dev.verdigris.net.tls.IpText;
 import dev.verdigris.node.status.NodeProblem;
 import dev.verdigris.node.status.ProblemCode;
 import java.io.IOException;
@@ -128,7 +129,7 @@ public final class AddressSet implements AutoCloseable {
       report(
           slot,
           "this host does not have the address %s, so %s waits to listen on its port %d; create the"
-                  .formatted(host.getHostAddress(), listener, slot.configured.getPort())
+                  .formatted(IpText.of(host), listener, slot.configured.getPort())
               + " interface, or correct the configuration");
     }
   }
