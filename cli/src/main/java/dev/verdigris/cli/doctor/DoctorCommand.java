@@ -173,7 +173,9 @@ public final class DoctorCommand extends CliCommand implements Callable<Integer>
         return false;
       }
       StatsReply stats = BasicCommand.STATS.fetch(admin, StatsReply::fromJson).getFirst();
-      checkPeers(admin, stats, new HostNames(Hosts.ifAvailable(target)));
+      var names = new HostNames(Hosts.ifAvailable(target));
+      checkPeers(admin, stats, names);
+      findings.addAll(GossipPortChecks.examine(names.hosts()));
       findings.addAll(RecentChecks.examine(stats));
       List<LiveQueryReply> queries =
           BasicCommand.LIST_LIVE_QUERIES.fetch(admin, LiveQueryReply::fromJson);
