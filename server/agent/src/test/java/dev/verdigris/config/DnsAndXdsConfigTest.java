@@ -56,12 +56,13 @@ class DnsAndXdsConfigTest {
             query = "SELECT 2"
             ttl_secs = 5
             only_routable = false
+            only_known_hosts = true
             """);
 
     assertThat(config.zones())
         .containsExactly(
             new DnsConfig.SqlZone("corp.internal", "SELECT 1", 0),
-            new DnsConfig.SqlZone("other", "SELECT 2", 5, false));
+            new DnsConfig.SqlZone("other", "SELECT 2", 5, false, true));
   }
 
   @ParameterizedTest

@@ -28,9 +28,11 @@ public record DnsConfig(
   ///
   /// @param name in lowercase and without a final dot
   /// @param onlyRoutable whether to leave out the records of hosts that are not routable
-  public record SqlZone(String name, String query, int ttlSeconds, boolean onlyRoutable) {
+  /// @param onlyKnownHosts whether a host that this node does not know counts as one of those
+  public record SqlZone(
+      String name, String query, int ttlSeconds, boolean onlyRoutable, boolean onlyKnownHosts) {
     public SqlZone(String name, String query, int ttlSeconds) {
-      this(name, query, ttlSeconds, true);
+      this(name, query, ttlSeconds, true, false);
     }
 
     /// @throws dev.verdigris.discovery.environment.ResultListener.InvalidResultException if a zone's
@@ -54,7 +56,12 @@ public record DnsConfig(
             .map(
                 zone ->
                     zone.name().equals(name)
-                        ? new SqlZone(name, query, zone.ttlSeconds(), zone.onlyRoutable())
+                        ? new SqlZone(
+                            name,
+                            query,
+                            zone.ttlSeconds(),
+                            zone.onlyRoutable(),
+                            zone.onlyKnownHosts())
                         : zone)
             .toList();
     return new DnsConfig(

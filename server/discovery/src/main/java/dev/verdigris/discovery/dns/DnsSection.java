@@ -69,6 +69,8 @@ public final class DnsSection implements FrontEndType<DnsConfig> {
       Key.of(ZONES + ".*.ttl_secs", TTL_SECONDS).orElse(0L).reloadable();
   private static final Key<Boolean> ZONE_ONLY_ROUTABLE =
       Key.of(ZONES + ".*.only_routable", Types.FLAG).orElse(true).reloadable();
+  private static final Key<Boolean> ZONE_ONLY_KNOWN_HOSTS =
+      Key.of(ZONES + ".*.only_known_hosts", Types.FLAG).orElse(false).reloadable();
 
   private static InetSocketAddress recursor(Setting setting) throws InvalidValueException {
     InetAddress ip = NetUtil.createInetAddressFromIpAddressString(Types.TEXT.read(setting));
@@ -133,7 +135,8 @@ public final class DnsSection implements FrontEndType<DnsConfig> {
         ZONE_NAME,
         ZONE_QUERY,
         ZONE_TTL,
-        ZONE_ONLY_ROUTABLE);
+        ZONE_ONLY_ROUTABLE,
+        ZONE_ONLY_KNOWN_HOSTS);
   }
 
   @Override
@@ -202,6 +205,7 @@ public final class DnsSection implements FrontEndType<DnsConfig> {
         values.get(ZONE_NAME, zone),
         values.get(ZONE_QUERY, zone),
         Math.toIntExact(values.get(ZONE_TTL, zone)),
-        values.get(ZONE_ONLY_ROUTABLE, zone));
+        values.get(ZONE_ONLY_ROUTABLE, zone),
+        values.get(ZONE_ONLY_KNOWN_HOSTS, zone));
   }
 }

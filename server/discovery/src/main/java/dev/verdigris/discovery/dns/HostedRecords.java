@@ -13,6 +13,7 @@ import java.util.function.Predicate;
 final class HostedRecords {
   private final int type;
   private final RecordSet all;
+  private final boolean keepsUnknownHosts;
 
   /// Includes the duplicates that [#all] drops, whose hosts may differ. Empty if no record has a host.
   private final List<Rdata> hosted;
@@ -21,7 +22,8 @@ final class HostedRecords {
   private long hostsVersion = -1;
 
   /// @param records of one type, and at least one
-  HostedRecords(List<Rdata> records) {
+  HostedRecords(List<Rdata> records, boolean keepsUnknownHosts) {
+    this.keepsUnknownHosts = keepsUnknownHosts;
     type = records.getFirst().type();
     all = RecordSet.of(records);
     selected = all;
@@ -47,13 +49,13 @@ final class HostedRecords {
     return selected;
   }
 
-  /// Keeps the records without a known host too.
+  /// Keeps the records without a host too.
   private List<Rdata> filter(Map<String, Host> hosts, Predicate<Host> isKept) {
     return hosted.stream()
         .filter(
             each -> {
               Host host = each.node() == null ? null : hosts.get(each.node());
-              return host == null || isKept.test(host);
+              return host == null ? each.node() == null || keepsUnknownHosts : isKept.test(host);
             })
         .toList();
   }

@@ -166,7 +166,7 @@ final class SqlZone implements Zone, AutoCloseable {
       result =
           new Result(
               new SqlZoneRecords(origin, names),
-              new SqlZoneTable(origin),
+              new SqlZoneTable(origin, !(config.onlyRoutable() && config.onlyKnownHosts())),
               new SkippedRows(LOG, "skipping a row of a DNS zone zone=" + config.name()));
     }
 

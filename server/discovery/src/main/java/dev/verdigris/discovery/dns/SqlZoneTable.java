@@ -23,6 +23,7 @@ final class SqlZoneTable {
   }
 
   private final Name origin;
+  private final boolean keepsUnknownHosts;
   private final Map<Long, Entry> entriesByRow = new HashMap<>();
   private final Map<Name, Rows> rowsByName = new HashMap<>();
   private Set<Rdata> removed = new HashSet<>();
@@ -36,7 +37,9 @@ final class SqlZoneTable {
   private Map<String, Host> lastHosts = Map.of();
   private long hostsVersion;
 
-  SqlZoneTable(Name origin) {
+  /// @param keepsUnknownHosts whether to serve a record whose host this node does not know
+  SqlZoneTable(Name origin, boolean keepsUnknownHosts) {
+    this.keepsUnknownHosts = keepsUnknownHosts;
     this.origin = origin;
     published.put(origin, List.of());
   }
@@ -93,12 +96,14 @@ final class SqlZoneTable {
     removed = new HashSet<>();
   }
 
-  private static List<HostedRecords> byType(List<Rdata> records) {
+  private List<HostedRecords> byType(List<Rdata> records) {
     var groups = new TreeMap<Integer, List<Rdata>>();
     for (Rdata record : records) {
       groups.computeIfAbsent(record.type(), _ -> new ArrayList<>()).add(record);
     }
-    return groups.values().stream().map(HostedRecords::new).toList();
+    return groups.values().stream()
+        .map(each -> new HostedRecords(each, keepsUnknownHosts))
+        .toList();
   }
 
   /// Looks up a name, or else the wildcard at its closest existing ancestor (RFC 4592). A name
