@@ -10,7 +10,7 @@ from pathlib import Path
 
 CHANGES = 50
 PAUSE_SECONDS = 0.2
-STATEMENT = "REPLACE INTO machines VALUES (?, 'flapping', 'flapping', '10.0.0.99', ?)"
+STATEMENT = "REPLACE INTO machines VALUES (?, 'flapping', 'flapping', '10.0.0.99', ?, NULL)"
 
 
 def main(pki: str, host: str) -> None:

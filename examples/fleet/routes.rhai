@@ -6,7 +6,8 @@ SELECT m.host, h.routable,
     CASE WHEN length(m.address) <= 45
         AND trim(m.address, '0123456789abcdefABCDEF.:') = '' THEN m.address END AS address,
     CASE WHEN typeof(m.port) = 'integer' THEN m.port END AS port
-FROM machines m JOIN verdigris_hosts h ON h.name = m.host
+FROM machines m JOIN verdigris_hosts h
+    ON h.name = m.host AND coalesce(h.boot_id = m.boot_id, true)
 WHERE h.routable OR h.last_known
 ORDER BY m.app, h.routable DESC, m.address, m.port, m.host
 `);

@@ -19,8 +19,10 @@ ROW = "{:<24}{:>9}{:>8}{:>14}{:>9}   {}"
 # Two rows that no proxy can use, and a working machine of an app with a long name.
 LONG_NAME = "checkout-preview-1234-fix-login-redirect"
 BAD_ROWS = f"""
-REPLACE INTO machines VALUES ('b', 'x1', 'blog', '10.0.0.2', 9001.5), ('b', 'x2', 'a b;', '', 80);
-REPLACE INTO machines SELECT host, 'x3', '{LONG_NAME}', address, port FROM machines WHERE id = 'b1'
+REPLACE INTO machines (host, id, app, address, port)
+VALUES ('b', 'x1', 'blog', '10.0.0.2', 9001.5), ('b', 'x2', 'a b;', '', 80);
+REPLACE INTO machines (host, id, app, address, port)
+SELECT host, 'x3', '{LONG_NAME}', address, port FROM machines WHERE id = 'b1'
 """
 
 

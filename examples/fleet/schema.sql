@@ -4,5 +4,6 @@ CREATE TABLE machines (
     app TEXT NOT NULL,
     address TEXT NOT NULL,
     port INTEGER NOT NULL,
+    boot_id TEXT,
     PRIMARY KEY (host, id)
 );

@@ -37,7 +37,7 @@ def test_reload_keeps_the_previous_query_of_a_zone(tmp_path: Path) -> None:
         assert result.returncode == 0
         assert "no such column: ip" in result.stdout + result.stderr
         assert [each["code"] for each in node.health()["problems"]] == ["dns_zone_failing"]
-        node.execute("INSERT INTO machines VALUES ('a', '1', 'shop', '10.0.0.1', 80)")
+        node.execute("INSERT INTO machines VALUES ('a', '1', 'shop', '10.0.0.1', 80, NULL)")
         await_equal(lambda: resolve("shop.apps"), ["10.0.0.1"])
 
         schema = node.directory / "schema.sql"

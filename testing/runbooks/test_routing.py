@@ -69,7 +69,7 @@ def test_recipes(cluster: Cluster) -> None:
     with a.config.open("a") as config:
         paths = {"/etc/verdigris": EXAMPLE, "/etc/nginx/conf.d": a.directory}
         config.write(manual.example(GUIDE, "toml", {**paths, "systemctl": "true"}))
-        config.write(manual.example(GUIDE, "toml", {}, -1))
+        config.write(manual.example(GUIDE, "toml", {}, -2))
     check_publishing(cluster, b)
 
     with ExitStack() as stack:
@@ -126,11 +126,12 @@ def check_publishing(cluster: Cluster, host: Host) -> None:
     cluster.await_column("SELECT id FROM machines ORDER BY id", ["m0", "m1", "m2", "new"])
     cluster.await_column("SELECT port FROM machines ORDER BY id", [9000, 9001, 80, 9003])
     cells = f"FROM crsql_changes WHERE site_id = crsql_site_id() AND db_version = {version}"
-    # The deleted row, the three values of the new row, and the new port.
+    # The deleted row, the four values of the new row, and the new port.
     assert host.column(f"SELECT cid {cells} ORDER BY cid") == [
         "-1",
         "address",
         "app",
+        "boot_id",
         "port",
         "port",
     ]
@@ -147,8 +148,6 @@ def check_deleting(cluster: Cluster, host: Host) -> None:
     host.run(*delete)
     assert host.column("SELECT id FROM machines WHERE host = 'c'") == ["c1"]
 
-    # Failed port tests make a host `down` while its agent is still only suspected.
-    await_equal(partial(agent_state, host, "c"), "down")
     host.run(*remove)
     host.run(*delete)
     cluster.await_column("SELECT id FROM machines ORDER BY id", ["a1", "b1", "b2"])
@@ -179,11 +178,6 @@ class Router(Process):
         headers = {"Host": f"{app}.example.com"}
         responses = [request(self._port, "GET", "/", headers=headers) for _ in range(60)]
         return {each.text if each.status == 200 else str(each.status) for each in responses}
-
-
-def agent_state(host: Host, name: str) -> str:
-    members = json.loads(host.run("members", "--json"))
-    return next(str(member["agent"]) for member in members if member["name"] == name)
 
 
 def add_schema(host: Host) -> None:

@@ -81,7 +81,8 @@ def test_bad_rows_cost_only_their_own_apps(tmp_path: Path, proxy: str, seed: int
         rows += [("'six'", "'fd00::6'", "80"), (f"'{apps[0]}'", "'127.0.0.1'", "9001.5")]
         rows += [odd_row(draw) for _ in range(ODD_ROWS)]
         values = (f"('{host}', {number}, {', '.join(row)})" for number, row in enumerate(rows))
-        node.execute(f"INSERT INTO machines VALUES {', '.join(values)}")
+        columns = "host, id, app, address, port"
+        node.execute(f"INSERT INTO machines ({columns}) VALUES {', '.join(values)}")
 
         shutil.copy(EXAMPLE / main_file, node.directory)
         command = [f"/usr/sbin/{proxy}", *arguments.split()]

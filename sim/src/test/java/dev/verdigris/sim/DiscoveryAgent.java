@@ -6,6 +6,8 @@ import dev.verdigris.discovery.environment.CatalogStore;
 import dev.verdigris.discovery.environment.Environment;
 import dev.verdigris.discovery.environment.Probes;
 import dev.verdigris.discovery.environment.ResultListener;
+import dev.verdigris.discovery.healthtracker.HostMonitor;
+import dev.verdigris.discovery.hosts.HostView;
 import dev.verdigris.discovery.model.Instance;
 import dev.verdigris.discovery.model.Node;
 import dev.verdigris.discovery.model.Service;
@@ -19,6 +21,8 @@ import dev.verdigris.model.ActorId;
 import dev.verdigris.model.NodeAddress;
 import dev.verdigris.protocol.Event;
 import dev.verdigris.protocol.Identity;
+import dev.verdigris.protocol.Input;
+import dev.verdigris.protocol.MemberUpdate;
 import dev.verdigris.sim.schedule.Schedule;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.store.LocalTable;
@@ -39,7 +43,7 @@ import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// Runs a production [LocalRegistry] in one simulated process, as the discovery component of the
+/// Runs a production [LocalRegistry] or [HostMonitor] in one simulated process, as the discovery component of the
 /// server does, and is its [Environment].
 final class DiscoveryAgent implements Environment, CatalogStore {
   static final Duration KEEP_UNSUPERVISED = Duration.ofMinutes(10);
@@ -99,6 +103,9 @@ final class DiscoveryAgent implements Environment, CatalogStore {
   final LocalRegistry registry;
   final DiscoveryProbes probes;
 
+  /// Null on a host with discovery. Otherwise it runs in place of [#registry].
+  private final @Nullable HostMonitor monitor;
+
   /// The registry's queue waits for the disk until this moment.
   long diskStalledUntilNanos;
 
@@ -139,9 +146,26 @@ final class DiscoveryAgent implements Environment, CatalogStore {
     catalog =
         new MemoryCatalog(Node.of(host.name, host.address), this::unixMillis, this::reportBug);
     registry = new LocalRegistry(this, catalog, SETTINGS);
+    monitor = host.hasDiscovery ? null : new HostMonitor(this, KEEP_UNSUPERVISED);
+  }
+
+  HostView view() {
+    return monitor == null ? registry.hosts() : monitor.hosts();
+  }
+
+  boolean isServing() {
+    return monitor == null ? catalog.isReady() : view().isReady();
+  }
+
+  boolean isIsolated() {
+    return (monitor == null ? registry.health() : monitor.health()).failures().isIsolated();
   }
 
   void start(Definitions files) {
+    if (monitor != null) {
+      monitor.start();
+      return;
+    }
     registry.start();
     CompletableFuture<?> applied = registry.replaceFiles(files, true);
     queues.forEach(queue -> queue.run(() -> {}));
@@ -184,6 +208,9 @@ final class DiscoveryAgent implements Environment, CatalogStore {
   void kill() {
     queues.forEach(DiscoveryQueue::discardTasks);
     registry.health().close(); // returns the memory of its logs to the plan of this JVM
+    if (monitor != null) {
+      monitor.health().close();
+    }
     queues.forEach(DiscoveryQueue::kill);
     host.registrationFile = registrations.serialize();
     registrations.close();
@@ -233,6 +260,16 @@ final class DiscoveryAgent implements Environment, CatalogStore {
   @Override
   public NodeAddress gossipAddress() {
     return host.machine.address;
+  }
+
+  @Override
+  public String bootId() {
+    return host.name + " boot " + host.boots;
+  }
+
+  @Override
+  public void restoreMembers(List<MemberUpdate> members) {
+    process.handle(new Input.RestoreMembers(members));
   }
 
   @Override

@@ -1,5 +1,7 @@
 package dev.verdigris.sim;
 
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The true state of a host in a [DiscoveryCluster].
@@ -21,8 +23,24 @@ final class DiscoveryHost {
 
   final SimHost machine;
   final int index;
-  final String name;
   final String address;
+
+  /// Its node name, which only hosts with discovery see.
+  String name;
+
+  final List<String> formerNames = new ArrayList<>();
+
+  /// Without discovery, it has no instances, and its agent judges only the hosts.
+  boolean hasDiscovery = true;
+
+  /// How often it has got another name or actor, which its peers learn from its rows.
+  int identityChanges;
+
+  /// How often it has got an empty disk.
+  int replacements;
+
+  /// Whether its clock has ever jumped.
+  boolean hasClockJumped;
 
   State state = State.RUNNING;
   Exit exit = Exit.UNANNOUNCED;
@@ -48,6 +66,9 @@ final class DiscoveryHost {
   /// Whether its agent serves the rows of [DiscoveryAgent#MACHINES] from its next start.
   boolean hasSqlServices;
 
+  /// How often it has booted since the simulation began.
+  int boots;
+
   boolean isInMaintenance;
 
   /// Whether a request to change [#isInMaintenance] is in progress.
@@ -60,8 +81,13 @@ final class DiscoveryHost {
     address = "10.0." + index / 250 + "." + (index % 250 + 1);
   }
 
+  /// Returns the name that the view of `asker` has for this host.
+  String nameAt(DiscoveryHost asker) {
+    return hasDiscovery && asker.hasDiscovery ? name : machine.address.toString();
+  }
+
   @Override
   public String toString() {
-    return name;
+    return "host" + index;
   }
 }

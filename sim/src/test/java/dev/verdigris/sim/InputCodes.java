@@ -37,6 +37,7 @@ final class InputCodes {
       case Input.Rejoin _ -> kind(29, 0);
       case Input.Leave _ -> kind(30, 0);
       case Input.RemoveMember _ -> kind(72, 0);
+      case Input.RestoreMembers _ -> kind(172, 0);
       case Input.ChangeCluster(var cluster) -> kind(32, cluster.value());
       case Input.Connected _ -> kind(33, 0);
       case Input.ConnectionFailed _ -> kind(34, 0);

@@ -30,6 +30,7 @@ final class EvidenceCollector {
   private final Ring ring;
   private final Gossip gossip;
   private final ProbeAssigner assigner;
+  private final RebootTracker reboots;
   private final FallbackProber fallback;
   private final LocalProber localProber;
   private final Sweep sweep;
@@ -41,6 +42,7 @@ final class EvidenceCollector {
       Ring ring,
       Gossip gossip,
       ProbeAssigner assigner,
+      RebootTracker reboots,
       LocalProber localProber,
       Sweep sweep,
       IsolationDetector isolation,
@@ -49,6 +51,7 @@ final class EvidenceCollector {
     this.ring = ring;
     this.gossip = gossip;
     this.assigner = assigner;
+    this.reboots = reboots;
     this.fallback = assigner.fallback();
     this.localProber = localProber;
     this.sweep = sweep;
@@ -66,7 +69,10 @@ final class EvidenceCollector {
     ActorId actor = owner.actor;
     Outage outage = owner.outage;
     Host host = factsOn(owner, now);
-    List<ActorId> probers = outage == null && remote.isEmpty() ? List.of() : ring.probersOf(actor);
+    List<ActorId> probers =
+        outage == null && remote.isEmpty() && owner.reboot == null
+            ? List.of()
+            : ring.probersOf(actor);
     var rows = new LinkedHashMap<String, Row>();
 
     recordRemoteProbes(owner, remote, probers, now);
@@ -75,7 +81,11 @@ final class EvidenceCollector {
     } else if (outage != null) {
       addOutageRows(owner, outage, host, probers, rows, now);
     }
-    assigner.assign(owner, remote, probers, host.isDown(), unsupervisedMax, now);
+    Set<String> rebooted = reboots.applyFindings(owner, probers, unsupervisedMax, now);
+    for (String id : RebootTracker.unconfirmed(owner)) {
+      rows.put(id, rowOf(owner, id, Support.REFUTED, now));
+    }
+    assigner.assign(owner, remote, rebooted, probers, host.isDown(), unsupervisedMax, now);
     addUnaffectedRows(owner, host, remote, rows, now);
     if (localProber.isTesting(actor)) {
       for (String id : testLocally(owner, host, rows, now)) {
@@ -156,6 +166,10 @@ final class EvidenceCollector {
       boolean isDeregistered = owner.deregistering.containsKey(id);
       if (isDeregistered) {
         outage.drop(id);
+      }
+      HostStatus.Standing stored = owner.storedStanding(id);
+      if (stored != null) {
+        outage.resume(id, stored, now);
       }
       if (host.isCutOff() && host.isDown() && !(outage.isWitnessed && probers.contains(self))) {
         outage.awaitConfirmation(id, now); // this node has just started, and has no evidence yet
@@ -274,7 +288,7 @@ final class EvidenceCollector {
     // The probers answer for an owner that is down, unless this node has a problem of its own.
     if ((host.isDown() && isolation.isCutOffFrom(actor))
         || (ring.find(actor) == null && !isAnyUnconfirmed)
-        || !directory.isOwner(actor)) {
+        || !directory.isHost(actor)) {
       localProber.unwatch(actor, now);
       return List.of();
     }

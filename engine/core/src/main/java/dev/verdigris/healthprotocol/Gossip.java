@@ -398,6 +398,12 @@ final class Gossip {
     }
     Presence presence = log.presence();
     ring.place(log.source, presence != null && !presence.hasLeft(), now);
+    ring.setHasCatalog(log.source, log.hasCatalog());
+  }
+
+  /// Returns whether a log lacks its [HealthEntry.HostInfo], which shows that a node runs release 0.7.0.
+  boolean lacksHostInfo() {
+    return logs.values().stream().anyMatch(log -> log.hostInfo() == null);
   }
 
   /// Removes old entries, and the logs of members that are gone or no longer announce.

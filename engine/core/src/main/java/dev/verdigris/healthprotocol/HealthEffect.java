@@ -2,6 +2,7 @@ package dev.verdigris.healthprotocol;
 
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.NodeAddress;
+import org.jspecify.annotations.Nullable;
 
 /// An action that the [HealthProtocol] requests from its driver. The driver performs effects in
 /// order, and must not call the protocol while it does.
@@ -44,4 +45,7 @@ public sealed interface HealthEffect {
 
   /// This node's judgement of an owner and its instances has changed.
   record StatusChanged(ActorId owner, OwnerStatus status) implements HealthEffect {}
+
+  /// @param status null if this node has forgotten the actor
+  record HostChanged(ActorId actor, @Nullable HostStatus status) implements HealthEffect {}
 }

@@ -26,6 +26,13 @@ public sealed interface HealthEntry {
   /// The node supervises its instances under this membership generation, or has left.
   record Presence(Timestamp generation, boolean hasLeft) implements HealthEntry {}
 
+  /// Describes the host of this run. It precedes the [Presence], and does not expire either. A node that
+  /// announces none has a catalog.
+  ///
+  /// @param bootId changes when the host reboots; empty if the platform has none
+  /// @param hasCatalog false for a node without discovery, which can test only hosts
+  record HostInfo(String bootId, boolean hasCatalog) implements HealthEntry {}
+
   /// A change that the node's rows will also show. A receiver applies it until they do.
   sealed interface Change extends HealthEntry {}
 
@@ -134,6 +141,7 @@ public sealed interface HealthEntry {
   default int sizeBytes() {
     return switch (this) {
       case Presence _, BrokenLink _ -> 20;
+      case HostInfo info -> 16 + utf8Length(info.bootId);
       case CheckResult result -> 28 + utf8Length(result.checkId) + utf8Length(result.output);
       case Maintenance each -> 28 + utf8Length(each.instance) + utf8Length(each.reason);
       case Registration each -> 28 + utf8Length(each.instance);

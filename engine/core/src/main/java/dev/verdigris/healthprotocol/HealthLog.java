@@ -18,7 +18,9 @@ import dev.verdigris.model.ActorId;
 import dev.verdigris.time.Moment;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -70,11 +72,12 @@ final class HealthLog {
   /// Whether [HealthEffect.RunStarted] has been emitted for this log.
   boolean isStartReported;
 
-  // The log of a quiet node has only its presence, so these two are allocated on demand.
+  // The log of a quiet node has only its presence and host, so these two are allocated on demand.
   private SequencedMap<Object, Stored> entries = NO_ENTRIES;
   private Set<String> unchecked = Collections.emptySet();
 
   private @Nullable Stored presence;
+  private @Nullable Stored host;
   private long bytes;
   private long lastStored;
 
@@ -96,6 +99,15 @@ final class HealthLog {
 
   @Nullable Presence presence() {
     return presence == null ? null : (Presence) presence.entry;
+  }
+
+  HealthEntry.@Nullable HostInfo hostInfo() {
+    return host == null ? null : (HealthEntry.HostInfo) host.entry;
+  }
+
+  boolean hasCatalog() {
+    HealthEntry.HostInfo info = hostInfo();
+    return info == null || info.hasCatalog();
   }
 
   /// Returns whether the presence was received less than `age` ago.
@@ -135,6 +147,9 @@ final class HealthLog {
     if (entry instanceof Presence) {
       presence = stored;
       return;
+    } else if (entry instanceof HealthEntry.HostInfo) {
+      host = stored;
+      return;
     }
     if (entries.isEmpty()) {
       entries = new LinkedHashMap<>();
@@ -148,8 +163,7 @@ final class HealthLog {
 
   private static Object keyOf(HealthEntry entry) {
     return switch (entry) {
-      case Presence _ -> Presence.class;
-      case HealthEntry.BrokenLink _ -> HealthEntry.BrokenLink.class;
+      case Presence _, HealthEntry.HostInfo _, HealthEntry.BrokenLink _ -> entry.getClass();
       case CheckResult result -> result.checkId();
       case Maintenance each -> new Subject(Maintenance.class, null, each.instance());
       case Registration each -> new Subject(Registration.class, null, each.instance());
@@ -169,24 +183,22 @@ final class HealthLog {
   /// Returns the entries with a number above `number`, in order.
   List<Numbered> after(long number) {
     var found = new ArrayList<Numbered>();
-    Stored pending = presence != null && presence.sequence > number ? presence : null;
     for (Stored each : entries.sequencedValues().reversed()) {
       if (each.sequence <= number) {
         break;
       }
-      if (pending != null && pending.sequence > each.sequence) {
-        found.add(new Numbered(pending.sequence, pending.entry));
-        pending = null;
-      }
       found.add(new Numbered(each.sequence, each.entry));
     }
-    if (pending != null) {
-      found.add(new Numbered(pending.sequence, pending.entry));
+    for (Stored each : Arrays.asList(presence, host)) {
+      if (each != null && each.sequence > number) {
+        found.add(new Numbered(each.sequence, each.entry));
+      }
     }
-    return found.reversed();
+    found.sort(Comparator.comparingLong(Numbered::sequence));
+    return found;
   }
 
-  /// Returns whether there is an entry other than the presence.
+  /// Returns whether there is an entry that can expire.
   boolean hasEntries() {
     return !entries.isEmpty();
   }

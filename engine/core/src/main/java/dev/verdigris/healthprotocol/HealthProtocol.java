@@ -50,6 +50,12 @@ public final class HealthProtocol {
   /// While more announcements than this are overdue, requests for ranges are cheaper than one for each.
   private static final int REQUESTED_LOGS_MAX = 4;
 
+  /// A node without a catalog stops its anti-entropy when nothing has happened for this long. Its log has
+  /// no results, and its connections need not stay open for any.
+  private static final Duration QUIET_AFTER = Duration.ofSeconds(30);
+
+  private static final Duration QUIET_TICK = Duration.ofSeconds(10);
+
   /// @param unsupervisedMax how long peers keep the instances of an owner that is down; zero to drop
   ///     them with the owner
   /// @param isServing whether clients see this node's catalog
@@ -60,6 +66,7 @@ public final class HealthProtocol {
   public record Report(ActorId prober, Observation observation) {}
 
   private final HealthLimits limits;
+  private final InstanceDirectory directory;
   private final Ring ring;
   private final Gossip gossip;
   private final PeerProber prober;
@@ -72,6 +79,8 @@ public final class HealthProtocol {
   private final RandomGenerator random;
   private final Consumer<HealthEffect> out;
   private @Nullable Presence presence;
+  private HealthEntry.@Nullable HostInfo host;
+  private Moment changedAt;
   private Moment nextRound;
   private Moment nextTick;
   private Moment nextExpiry;
@@ -100,6 +109,7 @@ public final class HealthProtocol {
       Consumer<HealthEffect> out,
       Moment now) {
     this.limits = limits;
+    this.directory = directory;
     this.random = random;
     this.out = out;
     ring = new Ring(self, limits.fanout());
@@ -123,11 +133,24 @@ public final class HealthProtocol {
         new OwnerMonitor(
             ring, gossip, prober, localProber, fallback, sweep, trigger, directory, settings, out);
     revalidator = new Revalidator(ring, gossip, directory);
+    changedAt = now;
     nextRound = now;
     nextExpiry = now;
     nextTick = now.plus(Duration.ofNanos(random.nextLong(TICK.toNanos())));
     nextRepeat = now.plus(REPEAT_INTERVAL);
     searchUntil = now;
+  }
+
+  /// Continues from what this node's previous run knew about a host. Call it before any other method.
+  public void restore(ActorId actor, HostStatus stored, Moment now) {
+    monitor.restore(actor, stored, now);
+  }
+
+  /// Describes this node's host to its peers. Call it before [#announcePresence].
+  public void announceHost(HealthEntry.HostInfo info, Moment now) {
+    host = info;
+    gossip.append(info, now);
+    ring.setHasCatalog(ring.self().actor(), info.hasCatalog());
   }
 
   public void configure(Settings settings) {
@@ -203,6 +226,7 @@ public final class HealthProtocol {
         monitor.onPingUnanswered(member);
       }
     } else if (event instanceof Event.MemberDown(var member, var reason)) {
+      changedAt = now;
       ring.remove(member.actor());
       monitor.onDown(member, reason, now);
     } else if (event instanceof Event.Rejoined(var self)) {
@@ -214,6 +238,7 @@ public final class HealthProtocol {
   }
 
   private void onAlive(Identity member, Moment now) {
+    changedAt = now;
     ring.put(member, false);
     gossip.place(member.actor(), now);
     monitor.onAlive(member, now);
@@ -241,6 +266,7 @@ public final class HealthProtocol {
   }
 
   private void onLogChanged(ActorId source, @Nullable HealthEntry entry, Moment now) {
+    changedAt = now;
     if (entry instanceof HealthEntry.Change change) {
       out.accept(new HealthEffect.Announced(source, change));
       testChangedOwner(source);
@@ -249,6 +275,8 @@ public final class HealthProtocol {
       monitor.onRegistration(source, registration.instance(), now);
     } else if (entry instanceof Observation seen && seen.finding() == Finding.FAILING) {
       prober.onFailingElsewhere(seen.owner(), seen.instance(), now);
+    } else if (entry instanceof HealthEntry.HostInfo info && !info.hasCatalog()) {
+      out.accept(new HealthEffect.AnnouncementsEnded(source));
     } else if (entry instanceof HealthEntry.BrokenLink) {
       trigger.onBrokenLinkAnnounced(source, now);
     } else if (entry instanceof HealthEntry.Restart restart) {
@@ -320,6 +348,7 @@ public final class HealthProtocol {
   ///
   /// @return when to call this again at the latest
   public Moment poll(Moment now) {
+    nextTick = isQuiet(now) ? nextTick : earlier(nextTick, now.plus(TICK));
     if (!nextTick.isAfter(now)) {
       tick(now);
     }
@@ -339,8 +368,15 @@ public final class HealthProtocol {
     return one.isAfter(other) ? other : one;
   }
 
+  private boolean isQuiet(Moment now) {
+    return host != null
+        && !host.hasCatalog()
+        && now.isAfter(changedAt.plus(QUIET_AFTER))
+        && !needsRounds(now);
+  }
+
   private void tick(Moment now) {
-    nextTick = now.plus(TICK);
+    nextTick = now.plus(isQuiet(now) ? QUIET_TICK : TICK);
     if (!nextExpiry.isAfter(now)) {
       nextExpiry =
           now.plus(TICK.multipliedBy(Math.min(ring.size() / NODES_PER_TICK, EXPIRY_TICKS_MAX)));
@@ -348,13 +384,19 @@ public final class HealthProtocol {
       monitor.expire(now);
     }
     monitor.markProbedOutdated();
-    gossip.sendDigest(ring.nextRelay(), now);
-    gossip.sendDigest(ring.sampleOffRing(random), now);
+    if (!isQuiet(now)) {
+      gossip.sendDigest(ring.nextRelay(), now);
+      gossip.sendDigest(ring.sampleOffRing(random), now);
+    }
     revalidator.tick();
     if (!nextRepeat.isAfter(now)) {
       nextRepeat = now.plus(REPEAT_INTERVAL);
       prober.repeatFindings(now);
       trigger.repeatAnnouncement(now);
+      if (host != null && gossip.lacksHostInfo()) {
+        gossip.append(
+            host, now); // such a node lets it expire, and then passes the log on without it
+      }
     }
   }
 
@@ -372,7 +414,9 @@ public final class HealthProtocol {
   public boolean awaitsLogs() {
     for (ActorId owner : monitor.ownersToSweep()) {
       HealthLog log = gossip.logOf(owner);
-      if (ring.find(owner) != null && (log == null || !log.isComplete())) {
+      if (directory.isOwner(owner)
+          && ring.find(owner) != null
+          && (log == null || !log.isComplete())) {
         return true;
       }
     }
@@ -471,15 +515,16 @@ public final class HealthProtocol {
     return ring.relays().contains(member);
   }
 
-  /// Returns whether a member takes part in this protocol.
+  /// Returns whether a member has announced, in this run or a recent one, that it runs discovery.
   public boolean isAnnouncing(ActorId member) {
-    return gossip.logOf(member) != null;
+    HealthLog log = gossip.logOf(member);
+    return log != null && log.hasCatalog();
   }
 
   /// Returns whether a node is a member, and has announced since it last joined that it runs discovery.
   public boolean isPresent(ActorId node) {
     return node.equals(ring.self().actor())
-        || Gossip.isCurrent(gossip.logOf(node), ring.find(node));
+        || (isAnnouncing(node) && Gossip.isCurrent(gossip.logOf(node), ring.find(node)));
   }
 
   /// Returns the findings of the peers that are responsible for probing an instance.
@@ -515,6 +560,11 @@ public final class HealthProtocol {
     return monitor.hasLeft(owner);
   }
 
+  /// Returns whether an instance is left out because its port has not been open since its host rebooted.
+  public boolean predatesReboot(ActorId owner, String instance) {
+    return monitor.predatesReboot(owner, instance);
+  }
+
   /// Returns whether peers may probe an instance.
   public boolean isProbeable(ActorId owner, String instance) {
     return monitor.isProbeable(owner, instance);
@@ -524,6 +574,12 @@ public final class HealthProtocol {
   public boolean isUnchecked(ActorId owner, String instance) {
     HealthLog log = gossip.logOf(owner);
     return log != null && log.unchecked().contains(instance);
+  }
+
+  /// Returns whether an outage is undecided while this node still has members, so that it matters whether
+  /// it [distrusts itself][Settings#distrustsSelf].
+  public boolean isJudgingOutage() {
+    return monitor.isBusy() && ring.memberCount() > 0;
   }
 
   /// Returns whether this node has lost most of its peers.

@@ -43,7 +43,8 @@ record HostEvidence(Host host, Set<String> instances, Map<String, Row> rows) {
     UNAFFECTED,
     /// The outage [keeps][Outage#keeps] it in the answers.
     KEPT,
-    /// It fails a check at a peer and no other confirms it, or a node has requested its deregistration.
+    /// It fails a check at a peer and no other confirms it, a node has requested its deregistration, or its port
+    /// has not been open since its host rebooted.
     REFUTED,
     /// A peer confirms it, but it has been dropped.
     CONFIRMED_TOO_LATE,

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Set;
 
 /// The catalog as the [HealthProtocol] reads it. The methods are called on the protocol's thread and
-/// must not block. The sets are empty for an unknown owner.
+/// must not block. An unknown owner has no instance other than [#HOST].
 public interface InstanceDirectory {
   /// The ID under which an owner's host itself is judged like an instance without checks. Its port is the
   /// gossip port, which also counts as open if the host's kernel refuses the connection.
@@ -13,6 +13,11 @@ public interface InstanceDirectory {
 
   /// Returns whether the actor owns a node of the catalog.
   boolean isOwner(ActorId actor);
+
+  /// Returns whether clients see the actor as a host, with or without a node in the catalog.
+  default boolean isHost(ActorId actor) {
+    return isOwner(actor);
+  }
 
   Set<String> instancesOf(ActorId owner);
 

@@ -2,6 +2,7 @@ package dev.verdigris.healthprotocol;
 
 import static dev.verdigris.model.InvariantViolationError.check;
 
+import dev.verdigris.healthprotocol.HostStatus.Standing;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.time.Moment;
 import java.time.Duration;
@@ -10,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The time from the first doubt about an owner until it supervises all its instances again.
@@ -86,6 +88,18 @@ final class Outage {
     return outage;
   }
 
+  /// Returns the same outage for another actor.
+  Outage copy() {
+    var copy = new Outage(null, since);
+    copy.downAt = downAt;
+    copy.isEnding = isEnding;
+    copy.isWitnessed = isWitnessed;
+    copy.kept.putAll(kept);
+    copy.dropped.addAll(dropped);
+    copy.failing.addAll(failing);
+    return copy;
+  }
+
   boolean isDown(Moment now) {
     return downAt != null && !downAt.isAfter(now);
   }
@@ -127,6 +141,27 @@ final class Outage {
     dropped.add(instance);
   }
 
+  Standing standingOf(String instance, OwnerStatus.Verdict verdict) {
+    if (!kept.containsKey(instance)) {
+      return Standing.DROPPED;
+    }
+    return switch (verdict) {
+      case SUPERVISED, UNSUPERVISED, UNREACHABLE_FROM_HERE -> Standing.BACKED;
+      case DROPPED, LAST_KNOWN, UNREACHABLE -> Standing.LEFT_OUT;
+    };
+  }
+
+  /// Gives an instance that is new to this outage its standing from this node's previous run.
+  void resume(String instance, Standing standing, Moment now) {
+    if (!kept.containsKey(instance) && !dropped.contains(instance)) {
+      switch (standing) {
+        case BACKED -> back(instance, now);
+        case LEFT_OUT -> awaitConfirmation(instance, now);
+        case DROPPED -> drop(instance);
+      }
+    }
+  }
+
   /// Decides whether a passing instance is in the answers.
   ///
   /// @param isBacked whether anything other than the probers speaks for the instance
@@ -164,12 +199,16 @@ final class Outage {
 
   /// Returns the owner's instances to its own checks, except for those that it has not checked
   /// since it started. They keep their present verdict.
-  void end(Set<String> unchecked, OwnerStatus status, Timestamp newGeneration, Moment now) {
+  void end(
+      Set<String> unchecked,
+      Function<String, OwnerStatus.Verdict> verdicts,
+      Timestamp newGeneration,
+      Moment now) {
     kept.clear();
     dropped.clear();
     failing.clear();
     for (String instance : unchecked) {
-      switch (status.verdictOf(instance)) {
+      switch (verdicts.apply(instance)) {
         case SUPERVISED, UNSUPERVISED, UNREACHABLE_FROM_HERE -> back(instance, now);
         case DROPPED, LAST_KNOWN, UNREACHABLE -> dropped.add(instance);
       }

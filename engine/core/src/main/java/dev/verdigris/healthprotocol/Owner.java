@@ -1,11 +1,17 @@
 package dev.verdigris.healthprotocol;
 
+import static dev.verdigris.healthprotocol.InstanceDirectory.HOST;
+
 import dev.verdigris.collect.SmallCollections;
+import dev.verdigris.healthprotocol.HostStatus.Standing;
+import dev.verdigris.healthprotocol.OwnerStatus.Verdict;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.time.Moment;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
@@ -40,9 +46,63 @@ final class Owner {
   /// When the last known instances in [#status] expire.
   Moment lastKnownUntil = Moment.START;
 
+  /// See [HostStatus] for these two.
+  @Nullable String bootId;
+
+  HostStatus.@Nullable Reboot reboot;
+
+  /// What the driver last received.
+  @Nullable HostStatus host;
+
+  /// The status from this node's previous run. It applies to the instances that appear until the catalog is loaded.
+  @Nullable HostStatus stored;
+
   Owner(ActorId actor, Moment now) {
     this.actor = actor;
     outage = Outage.unwitnessed(now);
+  }
+
+  /// Continues from the status of this node's previous run.
+  void restore(HostStatus previous, Moment now) {
+    stored = previous;
+    identity = previous.member();
+    hasAnnounced = previous.bootId() != null;
+    hasLeft = previous.hasLeft();
+    HostStatus.Silence silence = previous.silence();
+    if (silence == null) {
+      outage = null;
+    } else {
+      outage = new Outage(null, silence.since());
+      outage.downAt = now;
+      restart = new LinkedHashMap<>(silence.restart());
+    }
+  }
+
+  /// Returns how an instance stood when this node's previous run ended, or null if that no longer applies.
+  @Nullable Standing storedStanding(String instance) {
+    if (stored == null) {
+      return null;
+    }
+    return stored.silence() == null ? Standing.BACKED : stored.silence().standingOf(instance);
+  }
+
+  HostStatus toHostStatus(Set<String> instances, Moment now) {
+    Verdict verdict = status.verdictOf(HOST);
+    HostStatus.Silence silence = null;
+    if (identity != null
+        && outage != null
+        && (outage.isDown(now) || outage.dropped.contains(HOST))) {
+      Standing usual = outage.standingOf(HOST, verdict);
+      var exceptions = new HashMap<String, Standing>();
+      for (String id : outage.kept.isEmpty() ? Collections.<String>emptySet() : instances) {
+        Standing standing = outage.standingOf(id, status.verdictOf(id));
+        if (standing != usual) {
+          exceptions.put(id, standing);
+        }
+      }
+      silence = new HostStatus.Silence(outage.since, restart, usual, exceptions);
+    }
+    return new HostStatus(identity, bootId, verdict, hasLeft, silence, reboot);
   }
 
   /// Begins an outage, or continues one from which the owner was returning.

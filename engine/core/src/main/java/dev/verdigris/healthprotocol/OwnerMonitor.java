@@ -30,7 +30,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// An owner's state is stored in its [Outage]. *Supervising* has none, *suspected* and *down* differ in
 /// [Outage#isDown], *returned* has [Outage#returnedAt], and *resuming* is [Outage#isEnding]. An owner
-/// that was down still counts as down while it is *returned*. An unknown owner starts as *down*.
+/// that was down still counts as down while it is *returned*. An unknown owner starts as *down*, and one that this
+/// node's previous run knew starts as that run [left it][#restore].
 ///
 /// | State | Event | Next state |
 /// |---|---|---|
@@ -66,6 +67,7 @@ final class OwnerMonitor implements Sweep.Owners {
   private final LocalProber localProber;
   private final FallbackProber fallback;
   private final ProbeAssigner assigner;
+  private final RebootTracker reboots;
   private final EvidenceCollector collector;
   private final Sweep sweep;
   private final SweepTrigger trigger;
@@ -78,6 +80,7 @@ final class OwnerMonitor implements Sweep.Owners {
   /// The owners whose verdicts depend on time.
   private final Set<ActorId> pending = new LinkedHashSet<>();
 
+  /// The owners whose instances are probed without an outage.
   private final Set<ActorId> remotelyProbed = new LinkedHashSet<>();
 
   /// The owners that are members again, but whose announcements have not arrived.
@@ -108,12 +111,39 @@ final class OwnerMonitor implements Sweep.Owners {
     this.settings = settings;
     this.out = out;
     assigner = new ProbeAssigner(self, prober, fallback, directory);
+    reboots = new RebootTracker(ring, gossip, assigner);
     collector =
         new EvidenceCollector(
-            ring, gossip, assigner, localProber, sweep, isolation, settings.unsupervisedMax());
+            ring,
+            gossip,
+            assigner,
+            reboots,
+            localProber,
+            sweep,
+            isolation,
+            settings.unsupervisedMax());
+  }
+
+  void restore(ActorId actor, HostStatus stored, Moment now) {
+    Owner owner = owner(actor, now);
+    owner.bootId = stored.bootId();
+    owner.reboot = stored.reboot();
+    if (actor.equals(self) || stored.member() == null) {
+      return;
+    }
+    owner.restore(stored, now);
+    if (stored.verdict() == Verdict.LAST_KNOWN && stored.silence() != null) {
+      isolation.addLost(actor, now);
+    } else if (stored.verdict() == Verdict.LAST_KNOWN
+        || stored.verdict() == Verdict.UNREACHABLE_FROM_HERE) {
+      sweep.presumeUnreachable(actor, this, now);
+    }
   }
 
   void configure(HealthProtocol.Settings next) {
+    if (next.isServing() && !settings.isServing()) {
+      outdated.addAll(owners.keySet());
+    }
     settings = next;
     collector.setUnsupervisedMax(next.unsupervisedMax());
   }
@@ -155,7 +185,7 @@ final class OwnerMonitor implements Sweep.Owners {
   /// Returns the other owners whose instances may be in the answers.
   List<ActorId> ownersToSweep() {
     return owners.keySet().stream()
-        .filter(actor -> identityOf(actor) != null && directory.isOwner(actor))
+        .filter(actor -> identityOf(actor) != null && directory.isHost(actor))
         .toList();
   }
 
@@ -177,6 +207,9 @@ final class OwnerMonitor implements Sweep.Owners {
     if (owner.identity == null && !(settings.isServing() && directory.isOwner(owner.actor))) {
       owner.outage = null; // no client has been told that it is down
     }
+    if (owner.identity == null && !directory.isOwner(owner.actor)) {
+      continueHostAt(owner, member.address(), now);
+    }
     if (!member.equals(owner.identity)) {
       sweep.onRejoined(owner.actor);
     } else if (owner.isSuspected && isLostAtAProber(owner.actor)) {
@@ -196,6 +229,21 @@ final class OwnerMonitor implements Sweep.Owners {
     isolation.removeLost(owner.actor);
     if (owner.outage != null && owner.outage.returnedAt == null) {
       owner.outage.returnedAt = now;
+    }
+  }
+
+  /// A host without a node in the catalog is known by its address, so a new actor there continues its outage.
+  /// The listed actor keeps its own, because the new one may be a former actor from a peer's outdated list.
+  private void continueHostAt(Owner next, NodeAddress address, Moment now) {
+    for (Owner each : owners.values()) {
+      if (each.outage != null
+          && each.identity != null
+          && each.identity.address().equals(address)
+          && directory.isHost(each.actor)
+          && !directory.isOwner(each.actor)) {
+        continueOutage(each, each.outage, next, now);
+        return;
+      }
     }
   }
 
@@ -273,15 +321,23 @@ final class OwnerMonitor implements Sweep.Owners {
     isolation.removeLost(before);
     Owner previous = owner(before, now);
     Outage outage = previous.outage;
+    if (after != null && previous.bootId != null) {
+      owner(after, now).bootId = previous.bootId;
+      owner(after, now).reboot = previous.reboot;
+    }
+    previous.stored = null;
     if (after != null && !after.equals(self) && outage != null) {
-      Owner next = owner(after, now);
-      outage.generation = null;
-      outage.returnedAt = ring.find(after) == null || next.isSuspected ? null : now;
-      next.outage = outage;
-      next.status = previous.status;
-      next.lastKnownUntil = previous.lastKnownUntil;
+      continueOutage(previous, outage, owner(after, now), now);
       previous.outage = Outage.unwitnessed(now);
     }
+  }
+
+  private void continueOutage(Owner previous, Outage outage, Owner next, Moment now) {
+    next.outage = outage.copy();
+    next.outage.returnedAt = ring.find(next.actor) == null || next.isSuspected ? null : now;
+    next.status = previous.status;
+    next.lastKnownUntil = previous.lastKnownUntil;
+    next.hasAnnounced |= previous.hasAnnounced;
   }
 
   OwnerStatus statusOf(ActorId actor) {
@@ -308,6 +364,11 @@ final class OwnerMonitor implements Sweep.Owners {
   boolean hasLeft(ActorId actor) {
     Owner owner = owners.get(actor);
     return owner != null && owner.hasLeft;
+  }
+
+  boolean predatesReboot(ActorId actor, String instance) {
+    Owner owner = owners.get(actor);
+    return owner != null && owner.reboot != null && owner.reboot.unconfirmed().contains(instance);
   }
 
   boolean isProbeable(ActorId actor, String instance) {
@@ -346,20 +407,13 @@ final class OwnerMonitor implements Sweep.Owners {
     outdated.addAll(pending);
   }
 
-  /// Forgets the actors that are neither members nor owners, and revisits the verdicts that change
+  /// Forgets the actors that are neither members nor hosts, and revisits the verdicts that change
   /// slowly with time.
   void expire(Moment now) {
-    owners
-        .keySet()
-        .removeIf(
-            actor ->
-                settings.isServing() // until then, the directory may lack an owner
-                    && ring.find(actor) == null
-                    && !directory.isOwner(actor)
-                    && !pending.contains(actor)
-                    && !localProber.isTesting(actor)
-                    && !fallback.tests.owners().contains(actor)
-                    && !prober.owners().contains(actor));
+    for (ActorId actor : owners.keySet().stream().filter(this::isObsolete).toList()) {
+      owners.remove(actor);
+      out.accept(new HealthEffect.HostChanged(actor, null));
+    }
     Predicate<Moment> isExpired = at -> now.isAfter(at.plus(REQUEST_WAIT));
     for (Owner owner : owners.values()) {
       if (owner.outage == null) {
@@ -369,6 +423,17 @@ final class OwnerMonitor implements Sweep.Owners {
         outdated.add(owner.actor);
       }
     }
+  }
+
+  private boolean isObsolete(ActorId actor) {
+    return settings.isServing() // until then, the directory may lack an owner
+        && !actor.equals(self)
+        && ring.find(actor) == null
+        && !directory.isHost(actor)
+        && !pending.contains(actor)
+        && !localProber.isTesting(actor)
+        && !fallback.tests.owners().contains(actor)
+        && !prober.owners().contains(actor);
   }
 
   /// Revisits the owners whose instances are being probed.
@@ -398,15 +463,30 @@ final class OwnerMonitor implements Sweep.Owners {
   private void judge(Owner owner, Moment now) {
     updateState(owner, now);
     watchIfCutOff(owner, now);
+    if (settings.isServing()) {
+      reboots.updateBootId(owner, now);
+    }
     Set<String> remote = directory.remotelyProbed(owner.actor);
     HostEvidence evidence = collector.collect(owner, remote, now);
     OwnerStatus status = VerdictPolicy.judge(evidence);
 
-    setMember(remotelyProbed, owner.actor, !remote.isEmpty());
+    setMember(remotelyProbed, owner.actor, !remote.isEmpty() || owner.reboot != null);
     setMember(pending, owner.actor, dependsOnTime(owner, evidence.host().isDown()));
     if (!status.equals(owner.status)) {
       owner.status = status;
       out.accept(new HealthEffect.StatusChanged(owner.actor, status));
+    }
+    if (settings.isServing()) {
+      owner.stored = null;
+      publishHost(owner, evidence.instances(), now);
+    }
+  }
+
+  private void publishHost(Owner owner, Set<String> instances, Moment now) {
+    HostStatus host = owner.toHostStatus(instances, now);
+    if (!host.equals(owner.host)) {
+      owner.host = host;
+      out.accept(new HealthEffect.HostChanged(owner.actor, host));
     }
   }
 
@@ -510,7 +590,8 @@ final class OwnerMonitor implements Sweep.Owners {
         }
         return;
       }
-      outage.end(owner.unsettled(log, now), owner.status, member.generation(), now);
+      outage.end(owner.unsettled(log, now), id -> verdictOn(owner, id), member.generation(), now);
+      owner.stored = null;
       owner.restart.clear();
     }
     Set<String> unsettled = owner.unsettled(log, now);
@@ -519,6 +600,14 @@ final class OwnerMonitor implements Sweep.Owners {
     if (outage.kept.isEmpty() && outage.dropped.isEmpty()) {
       owner.outage = null;
     }
+  }
+
+  /// An instance that a starting node has not loaded yet has the verdict of the previous run.
+  private Verdict verdictOn(Owner owner, String instance) {
+    return owner.storedStanding(instance) == HostStatus.Standing.BACKED
+            && !directory.instancesOf(owner.actor).contains(instance)
+        ? Verdict.UNSUPERVISED
+        : owner.status.verdictOf(instance);
   }
 
   /// Requires that no owner is outdated.

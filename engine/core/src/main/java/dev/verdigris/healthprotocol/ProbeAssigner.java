@@ -16,9 +16,11 @@ record ProbeAssigner(
     ActorId self, PeerProber prober, FallbackProber fallback, InstanceDirectory directory) {
 
   /// @param remote the instances that ask for probes at all times
+  /// @param rebooted the instances from before a reboot on which the probers do not agree
   void assign(
       Owner owner,
       Set<String> remote,
+      Set<String> rebooted,
       List<ActorId> probers,
       boolean isDown,
       Duration unsupervisedMax,
@@ -42,10 +44,13 @@ record ProbeAssigner(
             owner.isOnLoopback());
     prober.assign(owner.actor, assignment, now);
 
-    Set<String> unreported =
-        isProber || outage == null || owner.actor.equals(self)
-            ? Collections.emptySet()
-            : fallback.unreported(owner.actor, outage, probers, now);
+    var unreported = new LinkedHashSet<String>();
+    if (!isProber) {
+      unreported.addAll(rebooted);
+      if (outage != null && !owner.actor.equals(self)) {
+        unreported.addAll(fallback.unreported(owner.actor, outage, probers, now));
+      }
+    }
     unreported.removeIf(id -> !isProbeable(owner, id));
     fallback.assign(owner.actor, unreported, assignment, now);
   }
@@ -53,7 +58,7 @@ record ProbeAssigner(
   private Set<String> instancesToProbe(
       Owner owner, Set<String> remote, boolean isDown, Duration unsupervisedMax) {
     Outage outage = owner.outage;
-    var probed = new LinkedHashSet<String>();
+    var probed = new LinkedHashSet<>(RebootTracker.unconfirmed(owner));
     if (outage != null && !unsupervisedMax.isZero()) {
       probed.addAll(outage.kept.keySet());
       probed.removeIf(id -> !directory.mayOutliveOwner(owner.actor, id));

@@ -49,6 +49,9 @@ final class Ring {
 
   private final NavigableSet<ActorId> offRing = new TreeSet<>();
 
+  /// The nodes on the ring that have a catalog.
+  private final NavigableSet<ActorId> withCatalog = new TreeSet<>();
+
   /// The owners that a [Sweep] has found unreachable. Other nodes may disagree, so that affects only the
   /// choice of relays.
   private final Set<ActorId> unreachable = new HashSet<>();
@@ -68,6 +71,7 @@ final class Ring {
     this.fanout = fanout;
     this.self = self;
     ring.add(self.actor());
+    withCatalog.add(self.actor());
   }
 
   Identity self() {
@@ -141,6 +145,7 @@ final class Ring {
       offRing.remove(actor);
       member.enteredAt = now;
       ring.add(countBelow(actor), actor);
+      withCatalog.add(actor);
       markChanged();
     }
   }
@@ -149,7 +154,15 @@ final class Ring {
     if (member.enteredAt != null) {
       member.enteredAt = null;
       ring.remove(countBelow(member.identity.actor()));
+      withCatalog.remove(member.identity.actor());
       markChanged();
+    }
+  }
+
+  /// Does nothing unless the node is on the ring.
+  void setHasCatalog(ActorId actor, boolean hasCatalog) {
+    if (Collections.binarySearch(ring, actor) >= 0) {
+      hasChanged |= hasCatalog ? withCatalog.add(actor) : withCatalog.remove(actor);
     }
   }
 
@@ -195,9 +208,19 @@ final class Ring {
     return Objects.requireNonNull(Objects.requireNonNull(members.get(actor)).enteredAt);
   }
 
-  /// Returns the nodes that probe an owner's instances: those that follow it on the ring.
+  /// Returns the nodes that probe an owner's instances: those that follow it on the ring. Nodes without a
+  /// catalog know no instance but the host, so they probe only if there is no other.
   List<ActorId> probersOf(ActorId owner) {
-    return between(owner, owner, PROBERS);
+    int others = withCatalog.size() - (withCatalog.contains(owner) ? 1 : 0);
+    if (others == 0 || withCatalog.size() == ring.size()) {
+      return between(owner, owner, PROBERS);
+    }
+    var found = new ArrayList<ActorId>();
+    while (found.size() < Math.min(others, PROBERS)) {
+      ActorId next = withCatalog.higher(found.isEmpty() ? owner : found.getLast());
+      found.add(next == null ? withCatalog.first() : next);
+    }
+    return found;
   }
 
   /// Returns at most `limit` nodes that follow `after` on the ring and precede `until`. Equal bounds

@@ -132,6 +132,13 @@ public sealed interface Input {
   /// An operator requested that this node rejoin with a new identity.
   record Rejoin() implements Input {}
 
+  /// What the previous run last knew about its members, which may be later than the stored list.
+  record RestoreMembers(List<MemberUpdate> members) implements Input {
+    public RestoreMembers {
+      members = List.copyOf(members);
+    }
+  }
+
   /// An operator moved this node to another cluster. The node also takes a new identity.
   record ChangeCluster(ClusterId cluster) implements Input {}
 

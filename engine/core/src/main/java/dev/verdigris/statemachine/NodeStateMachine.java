@@ -277,6 +277,7 @@ public final class NodeStateMachine {
       case Input.ConnectionFailed(var address, var reason) ->
           reachability.onConnectionFailed(address, reason, this::isExpectedAt, now, out);
       case Input.Rejoin _ -> swim.rejoin(now, out);
+      case Input.RestoreMembers(var members) -> swim.restore(members, out);
       case Input.ChangeCluster(var cluster) -> moveTo(cluster, now, out);
       case Input.RemoveMember(var member) -> {
         shared.removeMember(member, swim.membersToPersist(), now, out);

@@ -11,6 +11,7 @@ import dev.verdigris.protocol.Effect.StopTimer;
 import dev.verdigris.protocol.Event;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.Liveness;
+import dev.verdigris.protocol.MemberUpdate;
 import dev.verdigris.protocol.Message.SwimPacket;
 import dev.verdigris.protocol.Peer;
 import dev.verdigris.protocol.PersistedMember;
@@ -164,6 +165,17 @@ public final class Swim {
     out.accept(
         new StartTimer(
             new TimerKey.AnnounceToDown(), initialDelay(config.joining().announceDownPeriod())));
+  }
+
+  /// Merges further states from the previous run into the list, without gossip. A member that has
+  /// contacted this node since its start is left alone.
+  public void restore(List<MemberUpdate> stored, Consumer<? super Effect> out) {
+    for (MemberUpdate update : stored) {
+      Member known = members.find(update.member().actor());
+      if (known == null || !known.contactedDirectly) {
+        updater.restore(new PersistedMember(update, null), out);
+      }
+    }
   }
 
   /// Returns a random delay of up to one period, which desynchronizes nodes that start together.

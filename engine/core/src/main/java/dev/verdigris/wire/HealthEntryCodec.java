@@ -32,6 +32,7 @@ final class HealthEntryCodec {
   private static final int DEREGISTRATION_REQUEST = 8;
   private static final int OBSERVATION = 9;
   private static final int BROKEN_LINK = 10;
+  private static final int HOST_INFO = 11;
 
   private static final List<CheckStatus> STATUSES = List.of(CheckStatus.values());
   private static final List<Finding> FINDINGS = List.of(Finding.values());
@@ -95,6 +96,12 @@ final class HealthEntryCodec {
         out.u8(BROKEN_LINK);
         writeText(out, "");
       }
+      case HealthEntry.HostInfo(var bootId, var hasCatalog) -> {
+        out.u8(HOST_INFO);
+        writeText(out, "");
+        writeText(out, bootId);
+        out.u8(hasCatalog ? 1 : 0);
+      }
       case Unknown(var kind, var subject, var fields) -> {
         out.u8(kind);
         out.lengthAndBytes(subject.getBytes(Unknown.CHARSET), Unknown.BYTES_MAX, "subject");
@@ -139,6 +146,10 @@ final class HealthEntryCodec {
       case BROKEN_LINK -> {
         var _ = readText(in);
         yield new HealthEntry.BrokenLink();
+      }
+      case HOST_INFO -> {
+        var _ = readText(in);
+        yield new HealthEntry.HostInfo(readInstance(in), readFlag(in));
       }
       default -> readUnknown(kind, in);
     };

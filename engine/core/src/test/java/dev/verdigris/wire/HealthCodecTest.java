@@ -122,6 +122,7 @@ class HealthCodecTest {
         observation(Finding.UNREACHABLE, "05"),
         observation(Finding.LOST, "06"),
         Arguments.of(new HealthEntry.BrokenLink(), "0a00"),
+        Arguments.of(new HealthEntry.HostInfo("w", true), "0b00017701"),
         Arguments.of(new HealthEntry.Unknown(200, "w\u00ff", "\0\u0080"), "c80277ff0080"));
   }
 

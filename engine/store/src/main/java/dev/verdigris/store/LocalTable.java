@@ -8,9 +8,21 @@ public enum LocalTable {
       SqlNames.DOWN_NODES,
       "(name TEXT PRIMARY KEY NOT NULL, since INTEGER NOT NULL) WITHOUT ROWID"),
 
-  /// The rows of [SqlNames#HOSTS_VIEW].
+  /// The rows of [SqlNames#HOSTS_VIEW], which shows all columns but the last.
   HOSTS(
       SqlNames.HOSTS,
+      """
+      (name TEXT PRIMARY KEY NOT NULL, actor_id TEXT, address TEXT NOT NULL, state TEXT NOT NULL,
+        changed_at INTEGER NOT NULL, tier INTEGER NOT NULL, meta TEXT NOT NULL,
+        routable INTEGER NOT NULL, last_known INTEGER NOT NULL, is_self INTEGER NOT NULL,
+        boot_id TEXT, status TEXT) WITHOUT ROWID;
+      CREATE INDEX IF NOT EXISTS __vg_host_records_by_actor ON __vg_host_records (actor_id);
+      CREATE INDEX IF NOT EXISTS __vg_host_records_by_address ON __vg_host_records (address)\
+      """),
+
+  /// A copy of [#HOSTS] for release 0.7.0, so that neither a downgrade nor an upgrade changes a route.
+  PREVIOUS_HOSTS(
+      SqlNames.PREVIOUS_HOSTS,
       """
       (name TEXT PRIMARY KEY NOT NULL, actor_id TEXT, address TEXT NOT NULL, state TEXT NOT NULL,
         changed_at INTEGER NOT NULL, tier INTEGER NOT NULL, meta TEXT NOT NULL,

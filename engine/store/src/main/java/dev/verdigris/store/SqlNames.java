@@ -20,7 +20,10 @@ public final class SqlNames {
   public static final String HOSTS_VIEW = "verdigris_hosts";
 
   /// The local table behind [#HOSTS_VIEW]. Reading it needs a grant for that view.
-  public static final String HOSTS = "__vg_hosts";
+  public static final String HOSTS = "__vg_host_records";
+
+  /// The table that release 0.7.0 has in place of [#HOSTS], with its first ten columns.
+  public static final String PREVIOUS_HOSTS = "__vg_hosts";
 
   private SqlNames() {}
 

@@ -53,6 +53,7 @@ import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Event;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.Input;
+import dev.verdigris.protocol.MemberUpdate;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.statemachine.NodeStateMachine;
 import dev.verdigris.statemachine.ProtocolConfig;
@@ -549,6 +550,11 @@ final class ActorRuntime implements NodeContext, ReplicaVerifier.Host {
   @Override
   public void rejoin() throws InterruptedException {
     submit(new Input.Rejoin());
+  }
+
+  @Override
+  public void restoreMembers(List<MemberUpdate> members) throws InterruptedException {
+    submit(new Input.RestoreMembers(members));
   }
 
   @Override

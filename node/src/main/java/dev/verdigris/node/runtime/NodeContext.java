@@ -19,6 +19,7 @@ import dev.verdigris.node.storage.SchemaReconciler;
 import dev.verdigris.node.transport.CertificateExpiryMonitor;
 import dev.verdigris.node.verify.ReplicaVerifier;
 import dev.verdigris.protocol.Event;
+import dev.verdigris.protocol.MemberUpdate;
 import dev.verdigris.statemachine.NodeStateMachine;
 import dev.verdigris.statemachine.ProtocolStats;
 import dev.verdigris.statemachine.UnreachableTarget;
@@ -96,6 +97,9 @@ public interface NodeContext {
         machine ->
             MemberView.withoutReplaced(machine.membersExceptRemoved(), machine.self().address()));
   }
+
+  /// Adds what a component has stored about the members in the previous run. A later generation wins.
+  void restoreMembers(List<MemberUpdate> members) throws InterruptedException;
 
   /// Returns the members that have repeatedly failed and returned in the last minutes.
   List<ActorId> flappingMembers() throws InterruptedException;

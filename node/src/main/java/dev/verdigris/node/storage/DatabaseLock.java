@@ -72,7 +72,7 @@ public final class DatabaseLock implements AutoCloseable {
   /// Records that a node is using the database until this lock is closed.
   public void markRunning() throws IOException {
     try {
-      write(file, boot());
+      write(file, bootId());
     } catch (IOException failure) {
       throw new IOException(
           "cannot write the lock file of the database: "
@@ -80,7 +80,7 @@ public final class DatabaseLock implements AutoCloseable {
               + "; check the disk of db.path and its free space",
           failure);
     }
-    contentToClear = boot();
+    contentToClear = bootId();
   }
 
   /// Makes the next node on this database start as a new actor. Thread-safe.
@@ -113,7 +113,8 @@ public final class DatabaseLock implements AutoCloseable {
     file.force(true);
   }
 
-  private static String boot() throws IOException {
+  /// Returns the ID of the host's current boot, or an empty string if the platform has none.
+  public static String bootId() throws IOException {
     return Files.isReadable(BOOT_ID) ? Files.readString(BOOT_ID).strip() : "";
   }
 
@@ -143,7 +144,7 @@ public final class DatabaseLock implements AutoCloseable {
     }
     FileChannel file = lock(path, advice);
     try {
-      return new DatabaseLock(file, lockLinkTarget(path, advice), boot());
+      return new DatabaseLock(file, lockLinkTarget(path, advice), bootId());
     } catch (IOException failure) {
       file.close();
       throw failure;

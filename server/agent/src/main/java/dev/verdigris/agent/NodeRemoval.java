@@ -5,6 +5,7 @@ import dev.verdigris.access.AuditEvent.Target;
 import dev.verdigris.admin.AdminHandler.Replies;
 import dev.verdigris.component.Auditor;
 import dev.verdigris.component.Component;
+import dev.verdigris.component.HostState;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.NodeAddress;
 import dev.verdigris.net.FailureReason;
@@ -86,10 +87,21 @@ record NodeRemoval(ComponentSet components) {
     }
   }
 
-  private static @Nullable ActorId find(String nameOrActor, Map<ActorId, String> names) {
+  private @Nullable ActorId find(String nameOrActor, Map<ActorId, String> names)
+      throws InterruptedException {
     for (Map.Entry<ActorId, String> entry : names.entrySet()) {
       if (entry.getValue().equalsIgnoreCase(nameOrActor)) {
         return entry.getKey();
+      }
+    }
+    for (HostState host : components.hosts()) {
+      if (host.actor() != null && host.name().equalsIgnoreCase(nameOrActor)) {
+        return host.actor();
+      }
+    }
+    for (MemberView member : components.node().hosts()) {
+      if (member.identity().address().toString().equals(nameOrActor)) {
+        return member.identity().actor();
       }
     }
     try {
@@ -99,11 +111,26 @@ record NodeRemoval(ComponentSet components) {
     }
   }
 
+  /// Returns why an actor cannot be removed. Its host may be down while the membership still only suspects it.
+  private Optional<String> awaitVerdict(ActorId actor) throws InterruptedException {
+    long deadline = System.nanoTime() + READY_TIMEOUT.toNanos();
+    while (System.nanoTime() - deadline < 0 && isDownButActive(actor)) {
+      Thread.sleep(RETRY_DELAY);
+    }
+    return components.node().inspect(machine -> machine.objectionToRemoving(actor));
+  }
+
+  private boolean isDownButActive(ActorId actor) throws InterruptedException {
+    return components.hosts().stream().anyMatch(host -> actor.equals(host.actor()) && host.isGone())
+        && components.node().members().stream()
+            .anyMatch(each -> each.identity().actor().equals(actor) && each.liveness().isActive());
+  }
+
   /// Also removes the host's earlier actors, which are down at the same address.
   private void removeActors(ActorId latest, String host, boolean isInCatalog, Replies replies)
       throws IOException, InterruptedException {
     NodeContext node = components.node();
-    Optional<String> objection = node.inspect(machine -> machine.objectionToRemoving(latest));
+    Optional<String> objection = awaitVerdict(latest);
     List<MemberView> members = node.members();
     List<NodeAddress> address =
         members.stream()

@@ -15,4 +15,9 @@ public record HostState(
     String address,
     String state,
     Instant since,
-    boolean isSelf) {}
+    boolean isSelf) {
+  /// Returns whether neither the host nor its agent is known to run.
+  public boolean isGone() {
+    return state.equals("down") || state.equals("left");
+  }
+}

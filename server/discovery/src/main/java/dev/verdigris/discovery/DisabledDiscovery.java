@@ -8,8 +8,8 @@ import dev.verdigris.component.HostState;
 import dev.verdigris.discovery.admin.DeletedKeysRequest;
 import dev.verdigris.discovery.admin.ServiceRequest;
 import dev.verdigris.discovery.frontend.DiscoveryConfig;
+import dev.verdigris.discovery.healthtracker.HostMonitor;
 import dev.verdigris.discovery.historyservice.HistoryRequest;
-import dev.verdigris.discovery.hosts.HostView;
 import dev.verdigris.discovery.registry.RegistryException;
 import dev.verdigris.discovery.runtime.BugReporter;
 import dev.verdigris.discovery.runtime.HostsSetup;
@@ -26,7 +26,7 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The component of a node without `[discovery]`, whose view of the hosts follows the membership.
+/// The component of a node without `[discovery]`, which only judges the hosts.
 ///
 /// If the node had discovery in an earlier run, this withdraws its rows: the node is alive, so peers would serve them although nothing checks them.
 /// It also removes the values of deleted keys, which would never expire.
@@ -35,11 +35,13 @@ final class DisabledDiscovery implements Component<DiscoveryConfig> {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   private final NodeContext node;
+  private final Duration unsupervisedMax;
   private final BugReporter bugs = new BugReporter();
-  private volatile @Nullable HostView hosts;
+  private volatile @Nullable HostMonitor monitor;
 
-  DisabledDiscovery(NodeContext node) {
+  DisabledDiscovery(NodeContext node, DiscoveryConfig config) {
     this.node = node;
+    unsupervisedMax = config.limits().unsupervisedMax();
   }
 
   /// Returns the file that stores what clients have registered with a node.
@@ -55,7 +57,7 @@ final class DisabledDiscovery implements Component<DiscoveryConfig> {
 
   @Override
   public void start() {
-    hosts = HostsSetup.followMembership(node, registrationFile(node), bugs);
+    monitor = HostsSetup.startMonitor(node, unsupervisedMax, registrationFile(node), bugs);
     if (Files.exists(registrationFile(node))) {
       node.store().defineBuiltInView(CatalogTables.INSTANCES_VIEW, null);
       node.catchUp().whenReady(this::withdraw);
@@ -111,14 +113,14 @@ final class DisabledDiscovery implements Component<DiscoveryConfig> {
 
   @Override
   public List<HostState> hosts() {
-    HostView current = hosts;
-    return current == null ? List.of() : HostsSetup.states(current);
+    HostMonitor current = monitor;
+    return current == null ? List.of() : HostsSetup.states(current.hosts());
   }
 
   @Override
   public boolean isReady() {
-    HostView current = hosts;
-    return current != null && current.isStored();
+    HostMonitor current = monitor;
+    return current != null && current.hosts().isStored();
   }
 
   @Override
@@ -128,7 +130,7 @@ final class DisabledDiscovery implements Component<DiscoveryConfig> {
 
   @Override
   public void stop() {
-    HostView current = hosts;
+    HostMonitor current = monitor;
     if (current != null) {
       current.close();
     }

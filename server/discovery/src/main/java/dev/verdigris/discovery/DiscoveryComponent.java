@@ -257,6 +257,7 @@ final class DiscoveryComponent implements Component<DiscoveryConfig> {
         started.add("discovery front end", each.component::stop);
       }
       StartupHold.endWhenReady(mayServe, catalog);
+      HostsSetup.awaitOwnRow(registry.hosts());
       isStarted = true;
     } finally {
       if (!isStarted) {

@@ -174,6 +174,6 @@ public final class DiscoverySection implements ComponentType<DiscoveryConfig> {
   public Component<DiscoveryConfig> create(ComponentContext context, DiscoveryConfig config) {
     return config.isEnabled()
         ? new DiscoveryComponent(context, config)
-        : new DisabledDiscovery(context.node());
+        : new DisabledDiscovery(context.node(), config);
   }
 }

@@ -9,6 +9,8 @@ import dev.verdigris.live.LiveInfo;
 import dev.verdigris.live.LiveQueries;
 import dev.verdigris.live.Start;
 import dev.verdigris.live.Subscription;
+import dev.verdigris.sqlite.Connection;
+import dev.verdigris.sqlite.OpenMode;
 import dev.verdigris.sqlite.Statement;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -58,20 +60,21 @@ class HostsViewTest {
             + " 'rack', routable, last_known, is_self) FROM verdigris_hosts",
         "a " + a.context().actor().toUuidString() + " 192.0.2.1 alive 1 0 r'1 1 0 1");
     assertThatThrownBy(() -> a.execute("DELETE FROM verdigris_hosts")).hasMessageContaining("view");
-    assertThatThrownBy(() -> a.execute("DELETE FROM __vg_hosts"))
+    assertThatThrownBy(() -> a.execute("DELETE FROM __vg_host_records"))
         .hasMessageContaining("not authorized");
   }
 
   @Test
   void joinWithTheViewIsEvaluatedIncrementally() throws Exception {
     TestNode a = nodes.add("a").start();
-    a.execute("CREATE TABLE machines (id TEXT NOT NULL PRIMARY KEY, host TEXT)");
+    a.execute("CREATE TABLE machines (id TEXT NOT NULL PRIMARY KEY, host TEXT, boot_id TEXT)");
     a.execute("CREATE INDEX machines_host ON machines (host)");
-    a.execute("INSERT INTO machines VALUES ('m1', 'a'), ('m2', 'b')");
+    a.execute("INSERT INTO machines (id, host) VALUES ('m1', 'a'), ('m2', 'b')");
     expect(a, STATES, "a alive 1");
     LiveQueries live = a.context().liveQueries();
     String routes =
-        "SELECT m.id FROM machines m JOIN verdigris_hosts h ON h.name = m.host WHERE h.routable";
+        "SELECT m.id, h.* FROM machines m JOIN verdigris_hosts h ON h.name = m.host"
+            + " AND coalesce(h.boot_id = m.boot_id, true) WHERE h.routable";
 
     Subscription subscription = live.subscribe(routes, Statement::expandedSql, new Start.Changes());
     try (var _ = subscription.events()) {
@@ -82,6 +85,26 @@ class HostsViewTest {
       eventually(
           () -> assertThat(live.info(subscription.id())).extracting(LiveInfo::rows).isEqualTo(0L));
     }
+  }
+
+  @Test
+  void upgradeContinuesFromTheRowsOfThePreviousReleaseAndKeepsThemCurrent() throws Exception {
+    TestNode a = nodes.add("a").start();
+    expect(a, "SELECT name || ' ' || state FROM __vg_hosts", "a alive");
+    Path database = a.context().settings().storage().database();
+    a.stop();
+    try (var file = Connection.open(database, OpenMode.READ_WRITE_CREATE)) {
+      file.exec(
+          """
+          INSERT INTO __vg_hosts VALUES ('old', NULL, '', 'removed', 7, 6, '{}', 0, 0, 0);
+          DROP VIEW verdigris_hosts;
+          CREATE VIEW verdigris_hosts AS /* built-in */ SELECT name FROM __vg_hosts\
+          """);
+    }
+
+    a.start();
+
+    expect(a, STATES, "a alive 1", "old removed 0");
   }
 
   @Test
@@ -141,7 +164,7 @@ class HostsViewTest {
 
   @Test
   @Tag("long")
-  void viewFollowsTheMembershipWithoutDiscovery() throws Exception {
+  void nodesWithoutDiscoveryKeepAHostWhoseAgentIsDown() throws Exception {
     TestNode a = nodes.add("a");
     TestNode b = nodes.add("b");
     TestNode c = nodes.add("c");
@@ -159,11 +182,17 @@ class HostsViewTest {
             .formatted(b.context().actor().toUuidString()),
         b.query("SELECT name FROM verdigris_hosts WHERE is_self").getFirst());
 
-    a.port.isCutOff = true;
+    c.kill();
+    expect(a, others + " ORDER BY 1", "alive 1 0", "unsupervised 1 0");
+    b.stop();
+    expect(a, others, "unsupervised 1 0", "unsupervised 1 0");
+    a.stop();
+    a.start();
+    expect(a, others, "unsupervised 1 0", "unsupervised 1 0");
 
-    expect(a, others, "unreachable 0 1", "unreachable 0 1");
-    expect(b, others + " ORDER BY 1", "alive 1 0", "down 0 0");
-    a.port.isCutOff = false;
+    b.start();
+    c.port.isCutOff = false;
+    c.start();
     expect(a, others, "alive 1 0", "alive 1 0");
   }
 }

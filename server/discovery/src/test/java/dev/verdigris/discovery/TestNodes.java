@@ -156,7 +156,7 @@ final class TestNodes implements AutoCloseable {
                   resources.add("discovery", started::stop);
                   component = started;
                 } else {
-                  var disabled = new DisabledDiscovery(node);
+                  var disabled = new DisabledDiscovery(node, config);
                   disabled.start();
                   resources.add("discovery", disabled::stop);
                 }

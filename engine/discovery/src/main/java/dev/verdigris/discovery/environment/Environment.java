@@ -6,6 +6,7 @@ import dev.verdigris.model.ActorId;
 import dev.verdigris.model.NodeAddress;
 import dev.verdigris.protocol.Event;
 import dev.verdigris.protocol.Identity;
+import dev.verdigris.protocol.MemberUpdate;
 import dev.verdigris.swim.MemberView;
 import dev.verdigris.time.Moment;
 import java.time.Duration;
@@ -32,6 +33,9 @@ public interface Environment {
   /// Returns the address at which peers reach this node.
   NodeAddress gossipAddress();
 
+  /// Returns an ID that changes when the host reboots, or an empty string if the platform has none.
+  String bootId();
+
   Moment now();
 
   /// Returns the time of the host's clock, which may be wrong or jump.
@@ -56,6 +60,9 @@ public interface Environment {
   default List<MemberView> hosts() {
     return MemberView.withoutReplaced(members(), gossipAddress());
   }
+
+  /// Adds what the previous run last knew about the members to the stored list, which may be older.
+  void restoreMembers(List<MemberUpdate> members);
 
   /// Returns the local health score of the membership protocol, from 0 (healthy) to 8.
   int localHealthScore();

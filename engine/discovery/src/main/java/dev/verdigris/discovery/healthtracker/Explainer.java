@@ -158,7 +158,10 @@ record Explainer(
       case UNREACHABLE -> "it sets probe_remotely, and " + peerFailure(owner, id);
       case UNREACHABLE_FROM_HERE ->
           "this node cannot connect to its port, and gets no response from its agent";
-      case DROPPED -> dropReason(owner, instance.service());
+      case DROPPED ->
+          protocol.predatesReboot(owner, id)
+              ? "its host has rebooted, and its port has not been open since"
+              : dropReason(owner, instance.service());
     };
   }
 

@@ -14,6 +14,7 @@ import dev.verdigris.discovery.model.NodeLiveness;
 import dev.verdigris.discovery.model.NodeView;
 import dev.verdigris.discovery.model.Status;
 import dev.verdigris.healthprotocol.HealthEffect;
+import dev.verdigris.healthprotocol.HealthEntry;
 import dev.verdigris.healthprotocol.HealthEntry.Change;
 import dev.verdigris.healthprotocol.HealthEntry.CheckResult;
 import dev.verdigris.healthprotocol.HealthEntry.CheckStatus;
@@ -21,7 +22,7 @@ import dev.verdigris.healthprotocol.HealthEntry.DeregistrationRequest;
 import dev.verdigris.healthprotocol.HealthEntry.Maintenance;
 import dev.verdigris.healthprotocol.HealthPacket;
 import dev.verdigris.healthprotocol.HealthProtocol;
-import dev.verdigris.healthprotocol.InstanceDirectory;
+import dev.verdigris.healthprotocol.HostStatus;
 import dev.verdigris.healthprotocol.OwnerStatus;
 import dev.verdigris.healthprotocol.ProbePlan;
 import dev.verdigris.memory.MemoryAccount;
@@ -30,12 +31,16 @@ import dev.verdigris.memory.MemoryUse;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.protocol.Event;
 import dev.verdigris.protocol.Identity;
+import dev.verdigris.protocol.Liveness;
+import dev.verdigris.protocol.MemberUpdate;
 import dev.verdigris.swim.MemberView;
 import dev.verdigris.time.Moment;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -50,7 +55,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Drives the [HealthProtocol] on the health thread, and applies its effects to the catalog.
+/// Drives the [HealthProtocol] on the health thread, and applies its effects to the catalog and the hosts.
 ///
 /// The methods are thread-safe, except for those that are marked *in a task*. They may only be
 /// called by a task that was passed to this class.
@@ -66,8 +71,12 @@ public final class HealthTracker implements AutoCloseable {
   /// Changes within this time share one update of [#failures].
   private static final Duration SUMMARY_DELAY = Duration.ofMillis(50);
 
+  /// The local health score (0 to 8) from which this node distrusts its own verdicts.
+  private static final int FAILING_PROBES_SCORE = 6;
+
   private final Environment node;
   private final MemoryCatalog catalog;
+  private final boolean hasCatalog;
   private final HostView hosts;
   private final Runnable onFailuresChanged;
   private final Consumer<DeregistrationRequest> onDeregistrationRequest;
@@ -85,8 +94,10 @@ public final class HealthTracker implements AutoCloseable {
   /// The nodes whose status is not [OwnerStatus#UP].
   private final Set<String> degraded = new HashSet<>();
 
-  /// The nodes whose state is passed to [#hosts] after this step.
-  private final Set<String> changedHosts = new HashSet<>();
+  /// The nodes and the verdicts that are passed to [#hosts] after this step.
+  private final Set<String> changedNodes = new HashSet<>();
+
+  private final Map<ActorId, @Nullable HostStatus> changedHosts = new HashMap<>();
 
   private HealthProtocol.Settings settings;
   private @Nullable HealthProtocol protocol;
@@ -95,9 +106,12 @@ public final class HealthTracker implements AutoCloseable {
   private Moment trimmedAt;
 
   /// The listeners run on the health thread, and must not block.
+  ///
+  /// @param hasCatalog false on a node without discovery, whose `catalog` stays empty
   public HealthTracker(
       Environment node,
       MemoryCatalog catalog,
+      boolean hasCatalog,
       HostView hosts,
       Duration unsupervisedMax,
       Runnable onFailuresChanged,
@@ -105,25 +119,42 @@ public final class HealthTracker implements AutoCloseable {
     this.onDeregistrationRequest = onDeregistrationRequest;
     this.node = node;
     this.catalog = catalog;
+    this.hasCatalog = hasCatalog;
     this.hosts = hosts;
     this.onFailuresChanged = onFailuresChanged;
-    settings = new HealthProtocol.Settings(unsupervisedMax, false, false);
+    settings = new HealthProtocol.Settings(unsupervisedMax, false, true);
     trimmedAt = node.now();
     thread = new HealthLoop(node, catalog, this::poll);
-    directory = new OwnerDirectory(thread::editor, node);
+    directory = new OwnerDirectory(thread::editor, node, hosts);
   }
 
-  /// Starts to follow the membership and the announcements of peers. Call this before any other
+  /// Starts the view of hosts, and continues from the verdicts that it has stored. Call this before any other
   /// method.
   public void start() {
+    Map<ActorId, HostStatus> stored = hosts.start();
+    node.restoreMembers(membersOf(stored.values()));
     node.followMembership(
-        (self, members) -> thread.execute(() -> createProtocol(self, members)),
+        (self, members) -> thread.execute(() -> createProtocol(self, stored, members)),
         event -> thread.execute(() -> protocol().onMembership(event, node.now())));
     node.setHealthReceiver(this::receive);
+    node.followCatchUp(() -> thread.execute(() -> setDistrustsSelf(!node.isCaughtUp())));
     thread.repeat(HealthProtocol.REPEAT_INTERVAL, this::pruneAnnounced);
   }
 
-  private void createProtocol(Identity self, List<MemberView> members) {
+  /// The member list is stored only once a minute, so it may lack a host, or have a silent one as alive.
+  private static List<MemberUpdate> membersOf(Collection<HostStatus> hosts) {
+    var members = new ArrayList<MemberUpdate>();
+    for (HostStatus each : hosts) {
+      if (each.member() != null) {
+        Liveness liveness = each.silence() == null ? Liveness.ALIVE : Liveness.DOWN;
+        members.add(new MemberUpdate(each.member(), 0, liveness));
+      }
+    }
+    return members;
+  }
+
+  private void createProtocol(
+      Identity self, Map<ActorId, HostStatus> stored, List<MemberView> members) {
     Moment now = node.now();
     var created =
         new HealthProtocol(
@@ -136,6 +167,7 @@ public final class HealthTracker implements AutoCloseable {
             this::perform,
             now);
     protocol = created;
+    stored.forEach((actor, status) -> created.restore(actor, status, now));
     for (MemberView each : members) {
       Identity member = each.identity();
       if (each.liveness().isActive()) {
@@ -178,25 +210,36 @@ public final class HealthTracker implements AutoCloseable {
     if (now.since(trimmedAt).compareTo(TRIM_INTERVAL) >= 0) {
       trimmedAt = now;
       logMemory.set(protocol.trimLogs(Math.max(0, logMemory.bytes() + logMemory.availableBytes())));
+      thread.afterStep(this::updateSelfTrust);
     }
-    changedHosts.addAll(thread.editor().changedNodes());
+    changedNodes.addAll(thread.editor().changedNodes());
     thread.afterStep(this::publishHosts);
     thread.afterStep(this::scheduleSummary);
     return next;
   }
 
+  /// The score is read on the event loop, so an idle node does not ask for it.
+  private void updateSelfTrust() {
+    boolean distrusts =
+        !node.isCaughtUp()
+            || (protocol().isJudgingOutage() && node.localHealthScore() >= FAILING_PROBES_SCORE);
+    if (distrusts != settings.distrustsSelf()) {
+      thread.execute(() -> setDistrustsSelf(distrusts));
+    }
+  }
+
   private void publishHosts() {
-    for (String name : changedHosts) {
+    var nodes = new HashMap<String, @Nullable CatalogHost>();
+    for (String name : changedNodes) {
       NodeView view = catalog.node(name);
-      ActorId owner = directory.ownerOf(name);
-      OwnerStatus status = owner == null ? OwnerStatus.UP : protocol().statusOf(owner);
-      hosts.put(
+      nodes.put(
           name,
           view == null || !view.name().equals(name)
               ? null
-              : CatalogHost.of(
-                  view, owner, status.verdictOf(InstanceDirectory.HOST), hasLeft(name)));
+              : CatalogHost.of(view, directory.ownerOf(name)));
     }
+    hosts.apply(nodes, changedHosts, settings.isServing());
+    changedNodes.clear();
     changedHosts.clear();
   }
 
@@ -222,6 +265,7 @@ public final class HealthTracker implements AutoCloseable {
           onDeregistrationRequest.accept(request);
       case HealthEffect.StatusChanged(var owner, var status) ->
           directory.namesOf(owner).forEach(name -> setStatus(name, status));
+      case HealthEffect.HostChanged(var actor, var status) -> changedHosts.put(actor, status);
     }
   }
 
@@ -267,7 +311,7 @@ public final class HealthTracker implements AutoCloseable {
   }
 
   private void setStatus(String name, OwnerStatus status) {
-    changedHosts.add(name);
+    changedNodes.add(name);
     thread.editor().setOwnerStatus(name, status.withoutHost());
     var _ = status.equals(OwnerStatus.UP) ? degraded.remove(name) : degraded.add(name);
   }
@@ -339,16 +383,19 @@ public final class HealthTracker implements AutoCloseable {
           configure(settings.unsupervisedMax(), true, settings.distrustsSelf());
           summarize(storedDownRows);
         });
-    hosts.onCatalogServed();
+  }
+
+  /// Does the same on a node without a catalog, and does not block.
+  void startServingHosts() {
+    thread.execute(() -> configure(settings.unsupervisedMax(), true, settings.distrustsSelf()));
   }
 
   public void setUnsupervisedMax(Duration duration) {
     thread.execute(() -> configure(duration, settings.isServing(), settings.distrustsSelf()));
   }
 
-  /// Reports whether this node has reason to doubt its own connectivity.
-  public void setDistrustsSelf(boolean value) {
-    thread.execute(() -> configure(settings.unsupervisedMax(), settings.isServing(), value));
+  private void setDistrustsSelf(boolean value) {
+    configure(settings.unsupervisedMax(), settings.isServing(), value);
   }
 
   private void configure(Duration unsupervisedMax, boolean isServing, boolean distrustsSelf) {
@@ -493,7 +540,11 @@ public final class HealthTracker implements AutoCloseable {
 
   /// See [HealthProtocol#announcePresence]. Returns when the announcement has been sent.
   public void announcePresence(boolean hasLeft) {
-    thread.run(() -> protocol().announcePresence(hasLeft, node.now()));
+    thread.run(
+        () -> {
+          protocol().announceHost(new HealthEntry.HostInfo(node.bootId(), hasCatalog), node.now());
+          protocol().announcePresence(hasLeft, node.now());
+        });
   }
 
   /// Queues a task for the health thread. It must not block.

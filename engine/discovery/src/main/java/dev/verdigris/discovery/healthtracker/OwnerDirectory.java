@@ -2,6 +2,7 @@ package dev.verdigris.discovery.healthtracker;
 
 import dev.verdigris.discovery.catalog.CatalogEditor;
 import dev.verdigris.discovery.environment.Environment;
+import dev.verdigris.discovery.hosts.HostView;
 import dev.verdigris.discovery.model.Check;
 import dev.verdigris.discovery.model.Node;
 import dev.verdigris.discovery.model.Service;
@@ -38,6 +39,7 @@ final class OwnerDirectory implements InstanceDirectory {
 
   private final Supplier<CatalogEditor> editor;
   private final Environment environment;
+  private final HostView hosts;
   private final Map<String, ActorId> owners = new HashMap<>();
 
   /// An actor has a second name only while it is being renamed, or if a user forges a row.
@@ -46,7 +48,8 @@ final class OwnerDirectory implements InstanceDirectory {
   /// A port is tested up to eight times per second, and each test needs the parsed checks.
   private final LinkedHashMap<InstanceKey, CachedTests> cachedTests = new LinkedHashMap<>();
 
-  OwnerDirectory(Supplier<CatalogEditor> editor, Environment environment) {
+  OwnerDirectory(Supplier<CatalogEditor> editor, Environment environment, HostView hosts) {
+    this.hosts = hosts;
     this.environment = environment;
     this.editor = editor;
   }
@@ -132,8 +135,13 @@ final class OwnerDirectory implements InstanceDirectory {
   }
 
   @Override
+  public boolean isHost(ActorId actor) {
+    return isOwner(actor) || hosts.isListed(actor);
+  }
+
+  @Override
   public Set<String> instancesOf(ActorId owner) {
-    return isOwner(owner) ? withHost(editor.get().instanceIdsOf(nameOf(owner))) : Set.of();
+    return isOwner(owner) ? withHost(editor.get().instanceIdsOf(nameOf(owner))) : Set.of(HOST);
   }
 
   /// Returns a view, because the protocol asks for the instances of an owner many times per second.

@@ -1,18 +1,22 @@
 package dev.verdigris.discovery.hosts;
 
+import dev.verdigris.healthprotocol.HostStatus;
 import dev.verdigris.model.ActorId;
 import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// One row of the view `verdigris_hosts`.
+/// What this node knows about a host. It is stored as one row, of which the view `verdigris_hosts` shows all but
+/// `status`.
 ///
 /// @param name the host's name in the catalog or, without one, its gossip address
-/// @param actor null if the host was removed before this node knew it
+/// @param actor null if the host has another name now, or was removed before this node knew it
 /// @param address without a port; empty if `actor` is null
 /// @param changedAtMillis the Unix time at which this node saw `state` change
 /// @param tier one of the [dev.verdigris.discovery.catalog.LatencyTiers]
 /// @param isLastKnown whether the host was routable when this node became isolated
+/// @param bootId null if it is unknown
+/// @param status what the state follows from; null if the host is not being judged
 public record Host(
     String name,
     @Nullable ActorId actor,
@@ -22,7 +26,9 @@ public record Host(
     int tier,
     Map<String, String> meta,
     boolean isLastKnown,
-    boolean isSelf) {
+    boolean isSelf,
+    @Nullable String bootId,
+    @Nullable HostStatus status) {
 
   /// Why a host is routable or not.
   public enum State {
@@ -41,6 +47,15 @@ public record Host(
     /// It is neither a member nor in the catalog any more.
     REMOVED;
 
+    static State of(HostStatus status) {
+      return switch (status.verdict()) {
+        case SUPERVISED -> ALIVE;
+        case UNSUPERVISED -> UNSUPERVISED;
+        case LAST_KNOWN, UNREACHABLE, UNREACHABLE_FROM_HERE -> UNREACHABLE;
+        case DROPPED -> status.hasLeft() ? LEFT : DOWN;
+      };
+    }
+
     public String label() {
       return name().toLowerCase(Locale.ROOT);
     }
@@ -55,7 +70,23 @@ public record Host(
     return state.isRoutable();
   }
 
-  Host withSelf(boolean value) {
-    return new Host(name, actor, address, state, changedAtMillis, tier, meta, isLastKnown, value);
+  /// Returns false if the host is named by its address. A node name has no colon.
+  boolean hasNodeName() {
+    return !name.contains(":");
+  }
+
+  Host withSelf(boolean value, @Nullable String newBootId) {
+    return new Host(
+        name,
+        actor,
+        address,
+        state,
+        changedAtMillis,
+        tier,
+        meta,
+        isLastKnown,
+        value,
+        newBootId,
+        status);
   }
 }

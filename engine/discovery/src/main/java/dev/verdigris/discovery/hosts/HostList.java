@@ -2,9 +2,13 @@ package dev.verdigris.discovery.hosts;
 
 import dev.verdigris.discovery.catalog.LatencyTiers;
 import dev.verdigris.discovery.hosts.Host.State;
+import dev.verdigris.discovery.model.Node;
+import dev.verdigris.healthprotocol.HostStatus;
+import dev.verdigris.healthprotocol.OwnerStatus.Verdict;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.NodeAddress;
 import dev.verdigris.swim.MemberView;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -15,142 +19,178 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Derives the next list of hosts from the previous one. Call the `add` methods in their order here, because the
-/// first source that has a name wins.
+/// Derives the next list of hosts from the previous one. The sources only name the hosts, and the health protocol
+/// judges them. Call the `add` methods in their order here, because the first source that has a name wins.
 final class HostList {
   /// At this limit, the hosts that were removed first are forgotten.
   static final int REMOVED_MAX = 4_096;
 
+  /// This node.
+  record Self(Node node, ActorId actor, String bootId) {}
+
+  private final Self self;
   private final Map<String, Host> previous;
+  private final Map<ActorId, HostStatus> statuses;
   private final Map<ActorId, MemberView> members = new HashMap<>();
   private final long unixMillis;
   private final Map<String, Host> next = new TreeMap<>();
   private final Set<ActorId> listed = new HashSet<>();
 
-  /// The names that need no record, because their hosts have other names or are external.
+  /// The names that need no record: those of external nodes, and the addresses of named hosts.
   private final Set<String> obsolete = new HashSet<>();
 
   /// @param others one member for each other host
-  HostList(Map<String, Host> previous, List<MemberView> others, long unixMillis) {
+  HostList(
+      Self self,
+      Map<String, Host> previous,
+      Map<ActorId, HostStatus> statuses,
+      List<MemberView> others,
+      long unixMillis) {
+    this.self = self;
     this.previous = previous;
+    this.statuses = statuses;
     this.unixMillis = unixMillis;
     others.forEach(each -> members.put(each.identity().actor(), each));
   }
 
-  void addCatalog(Collection<CatalogHost> hosts, String ownName) {
+  void addCatalog(Collection<CatalogHost> hosts) {
     for (CatalogHost each : hosts) {
-      String name = each.node().name();
+      Node node = each.node();
       if (each.owner() == null) {
-        obsolete.add(name);
+        obsolete.add(node.name());
       } else {
-        add(
-            name,
-            each.owner(),
-            each.node().address(),
-            each.state(),
-            each.node().meta(),
-            each.isLastKnown(),
-            name.equals(ownName));
+        add(node.name(), each.owner(), canonical(node.address()), node.meta(), each.failure());
       }
     }
   }
 
   /// Adds this node, unless the catalog has its row.
-  void addSelf(String name, ActorId actor, String address, Map<String, String> meta) {
-    add(name, actor, address, State.ALIVE, meta, false, true);
+  void addSelf() {
+    Node node = self.node();
+    add(node.name(), self.actor(), canonical(node.address()), node.meta(), null);
   }
 
   /// Adds the members that the catalog lacks. One whose row has been deleted keeps its name.
-  void addMembers(Predicate<ActorId> isLastKnown) {
+  void addMembers() {
     var earlier = new HashMap<@Nullable ActorId, Host>();
     previous.values().forEach(each -> earlier.put(each.actor(), each));
     for (MemberView member : members.values()) {
       ActorId actor = member.identity().actor();
       NodeAddress address = member.identity().address();
-      obsolete.add(address.expandedText());
+      String name = address.expandedText();
+      Host before = earlier.get(actor);
+      obsolete.add(name);
       if (listed.contains(actor)) {
         continue;
       }
-      Host before = earlier.get(actor);
-      boolean isNamed = before != null && !isAddress(before.name());
-      boolean isActive = member.liveness().isActive();
-      boolean isLost = !isActive && isLastKnown.test(actor);
-      add(
-          before != null && isNamed ? before.name() : address.expandedText(),
-          actor,
-          before != null && isNamed ? before.address() : address.ipText(),
-          isActive ? State.ALIVE : isLost ? State.UNREACHABLE : State.DOWN,
-          before != null && isNamed ? before.meta() : Map.of(),
-          isLost,
-          false);
+      if (member.liveness().isActive() && !statuses.containsKey(actor)) {
+        keep(before == null ? previous.get(name) : before); // its verdict is on the way
+      } else if (before != null && before.hasNodeName()) {
+        add(before.name(), actor, before.address(), before.meta(), null);
+      } else {
+        add(name, actor, address.ipText(), Map.of(), null);
+      }
     }
   }
 
-  /// Adds the hosts that no source has any more.
+  /// Adds the names that no source has any more.
   ///
-  /// @param deleted further names that have been in the catalog
+  /// @param deleted further names that have been in the catalog. They get only the space that is left
   /// @param mayLackMembers whether a member may be missing only because this node has just started
   void addRemoved(List<String> deleted, boolean mayLackMembers) {
+    var named = new HashSet<@Nullable ActorId>();
+    next.values().stream().filter(Host::hasNodeName).forEach(each -> named.add(each.actor()));
+    var removed = new ArrayList<Host>();
     for (Host each : previous.values()) {
-      if (obsolete.contains(each.name()) || listed.contains(each.actor())) {
+      if (next.containsKey(each.name())
+          || obsolete.contains(each.name())
+          || (!each.hasNodeName() && named.contains(each.actor()))) {
         continue;
       }
-      if (mayLackMembers && isAddress(each.name())) {
-        next.putIfAbsent(each.name(), each.withSelf(false));
+      if (listed.contains(each.actor())) { // renamed, so the actor and the address are still in use
+        removed.add(removed(each.name(), null, "", Map.of()));
+      } else if (mayLackMembers && !each.hasNodeName()) {
+        keep(each);
       } else {
-        add(each.name(), each.actor(), each.address(), State.REMOVED, each.meta(), false, false);
+        removed.add(removed(each.name(), each.actor(), each.address(), each.meta()));
       }
     }
+    removed.sort(Comparator.comparingLong(Host::changedAtMillis).reversed());
     for (String name : deleted) {
-      if (!obsolete.contains(name) && !previous.containsKey(name)) {
-        add(name, null, "", State.REMOVED, Map.of(), false, false);
+      if (!obsolete.contains(name) && !previous.containsKey(name) && !next.containsKey(name)) {
+        removed.add(removed(name, null, "", Map.of()));
       }
     }
+    removed.stream().limit(REMOVED_MAX).forEach(this::put);
   }
 
   /// Returns the hosts by name.
   Map<String, Host> build() {
-    var removed = new ArrayList<>(next.values());
-    removed.removeIf(each -> each.state() != State.REMOVED);
-    removed.sort(Comparator.comparingLong(Host::changedAtMillis).reversed());
-    removed.stream().skip(REMOVED_MAX).forEach(each -> next.remove(each.name()));
     return next;
   }
 
+  private void keep(@Nullable Host host) {
+    if (host != null) {
+      next.putIfAbsent(host.name(), host);
+    }
+  }
+
+  /// @param failure the state that the node's own checks impose on a routable host
   private void add(
       String name,
-      @Nullable ActorId actor,
+      ActorId actor,
       String address,
-      State state,
       Map<String, String> meta,
-      boolean isLastKnown,
-      boolean isSelf) {
+      @Nullable State failure) {
     if (next.containsKey(name)) {
       return;
     }
-    Host before = previous.get(name);
-    var host =
+    boolean isSelf = name.equals(self.node().name());
+    HostStatus status = statuses.get(actor);
+    State judged =
+        status != null ? State.of(status) : actor.equals(self.actor()) ? State.ALIVE : State.DOWN;
+    State state = failure != null && judged.isRoutable() ? failure : judged;
+    String bootId = isSelf ? self.bootId() : status == null ? null : status.bootId();
+    listed.add(actor);
+    put(
         new Host(
             name,
             actor,
             address,
             state,
-            before != null && before.state() == state ? before.changedAtMillis() : unixMillis,
-            isSelf ? 0 : tierOf(actor, before == null ? LatencyTiers.UNMEASURED : before.tier()),
+            changedAtMillis(name, state),
+            isSelf ? 0 : tierOf(actor, name),
             meta,
-            isLastKnown,
-            isSelf);
-    next.put(name, host.equals(before) ? before : host);
-    if (actor != null && state != State.REMOVED) {
-      listed.add(actor);
-    }
+            failure == null && status != null && status.verdict() == Verdict.LAST_KNOWN,
+            isSelf,
+            bootId == null || bootId.isEmpty() ? null : bootId,
+            status));
+  }
+
+  private Host removed(
+      String name, @Nullable ActorId actor, String address, Map<String, String> meta) {
+    long changedAt = changedAtMillis(name, State.REMOVED);
+    int tier = tierOf(null, name);
+    return new Host(
+        name, actor, address, State.REMOVED, changedAt, tier, meta, false, false, null, null);
+  }
+
+  private void put(Host host) {
+    Host before = previous.get(host.name());
+    next.put(host.name(), host.equals(before) ? before : host);
+  }
+
+  private long changedAtMillis(String name, State state) {
+    Host before = previous.get(name);
+    return before != null && before.state() == state ? before.changedAtMillis() : unixMillis;
   }
 
   /// A host that cannot be measured keeps its tier.
-  private int tierOf(@Nullable ActorId actor, int before) {
+  private int tierOf(@Nullable ActorId actor, String name) {
+    Host host = previous.get(name);
+    int before = host == null ? LatencyTiers.UNMEASURED : host.tier();
     MemberView member = members.get(actor);
     Duration distance = member == null || !member.liveness().isActive() ? null : member.distance();
     return distance == null || LatencyTiers.isNear(distance.toNanos(), before)
@@ -158,8 +198,14 @@ final class HostList {
         : LatencyTiers.of(distance.toNanos());
   }
 
-  /// A node name has no colon.
-  private static boolean isAddress(String name) {
-    return name.contains(":");
+  /// The catalog has an address as its node's configuration spells it.
+  private static String canonical(String address) {
+    try {
+      return address.contains(":")
+          ? NodeAddress.of(InetAddress.ofLiteral(address).getAddress(), 0).ipText()
+          : address;
+    } catch (IllegalArgumentException _) {
+      return address;
+    }
   }
 }

@@ -1,32 +1,40 @@
 package dev.verdigris.discovery.hosts;
 
-import dev.verdigris.discovery.catalog.Catalog;
 import dev.verdigris.discovery.environment.Environment;
 import dev.verdigris.discovery.environment.TaskQueue;
 import dev.verdigris.discovery.model.Node;
 import dev.verdigris.discovery.tables.CatalogRows;
+import dev.verdigris.healthprotocol.HostStatus;
+import dev.verdigris.model.ActorId;
+import dev.verdigris.model.ClusterId;
 import dev.verdigris.protocol.Event;
+import dev.verdigris.protocol.Identity;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.LocalTable;
 import dev.verdigris.store.StoreException;
-import dev.verdigris.swim.MemberView;
 import dev.verdigris.time.Moment;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps the list of hosts in memory, and copies it to the table behind the view `verdigris_hosts`. The public
 /// methods are thread-safe.
 ///
-/// Until the node is ready, the hosts of its previous run stand, so that a restart changes no route. The list
-/// in memory never waits for the table.
+/// Until the node is ready, the hosts of its previous run stand. The health protocol then continues from their
+/// verdicts, so that a restart changes no route. The list in memory never waits for the table.
 public final class HostView implements AutoCloseable {
   private static final System.Logger LOG = Environment.logger(HostView.class);
 
@@ -43,19 +51,26 @@ public final class HostView implements AutoCloseable {
   private static final Duration MEMBERS_WAIT = Duration.ofSeconds(10);
 
   private final Environment node;
-  private final @Nullable Catalog catalog;
+  private final Supplier<Node> localNode;
   private final TaskQueue worker;
   private final Runnable wake;
-  private final LostMembers lost = new LostMembers();
-  private final Map<String, CatalogHost> catalogHosts = new ConcurrentHashMap<>();
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+  private final CompletableFuture<Void> firstWrite = new CompletableFuture<>();
   private volatile Map<String, Host> hosts = Map.of();
-  private volatile boolean isCatalogServed;
+  private volatile Set<ActorId> listed = Set.of();
   private volatile @Nullable Moment readyAt;
+  private volatile boolean isRestored;
   private volatile boolean isStored;
+
+  // Guarded by `this`.
+
+  private final Map<String, CatalogHost> catalogHosts = new HashMap<>();
+  private final Map<ActorId, HostStatus> statuses = new HashMap<>();
+  private boolean isServing;
 
   // Confined to the task queue.
 
+  private HostStatusJson json;
   private Map<String, Host> written = Map.of();
   private boolean isWriting;
   private boolean isWriteFailing;
@@ -63,41 +78,64 @@ public final class HostView implements AutoCloseable {
   private @Nullable Moment updatedAt;
   private int pollsToSkip;
 
-  /// @param catalog null for a node without discovery, which follows the membership alone
-  public HostView(Environment node, @Nullable Catalog catalog) {
+  public HostView(Environment node, Supplier<Node> localNode) {
     this.node = node;
-    this.catalog = catalog;
+    this.localNode = localNode;
+    json = new HostStatusJson(node.now(), node.unixMillis());
     worker = node.newQueue("discovery-hosts");
     wake = worker.coalescing(this::updateSoon);
   }
 
   /// Reads the hosts of the previous run, and starts to follow the membership.
-  public void start() {
-    worker.run(this::restore);
+  ///
+  /// @return the statuses from which the health protocol continues
+  public Map<ActorId, HostStatus> start() {
+    var members = new HashMap<ActorId, Identity>();
+    var cluster = new AtomicReference<ClusterId>();
     node.followMembership(
-        (_, _) -> {},
+        (self, all) -> {
+          cluster.set(self.cluster());
+          all.forEach(each -> members.put(each.identity().actor(), each.identity()));
+        },
         event -> {
-          if (!(event instanceof Event.PingUnanswered)) {
-            worker.execute(() -> lost.onMembership(event, node.now()));
+          if (event instanceof Event.MemberUp || event instanceof Event.MemberDown) {
             wake.run();
           }
         });
-    node.followCatchUp(wake);
+    var stored = new TreeMap<ActorId, HostStatus>();
+    worker.run(() -> restore(Objects.requireNonNull(cluster.get()), members, stored));
     worker.repeat(POLL_INTERVAL, this::poll);
-    wake.run();
+    return stored;
   }
 
-  /// The table may be that of a peer's snapshot or of a backup, so it does not say which host this is.
-  private void restore() {
+  /// The table may be that of a peer's snapshot or of a backup, which has no members. It then does not say which
+  /// host this is, and its verdicts do not count.
+  private void restore(
+      ClusterId cluster, Map<ActorId, Identity> members, Map<ActorId, HostStatus> found) {
     var stored = new TreeMap<String, Host>();
-    read(HostTable::read).forEach(each -> stored.put(each.name(), each));
+    read(rows -> HostTable.read(rows, json, cluster, members))
+        .forEach(each -> stored.put(each.name(), each));
     written = Map.copyOf(stored);
-    var own = new HostList(written, List.of(), node.unixMillis());
-    addSelf(own);
-    stored.replaceAll((name, each) -> each.withSelf(name.equals(ownName())));
-    own.build().forEach(stored::putIfAbsent);
-    hosts = Collections.unmodifiableMap(stored);
+    isRestored = !members.isEmpty() && stored.values().stream().anyMatch(this::isThisHost);
+    for (Host each : stored.values()) {
+      if ((isRestored || isThisHost(each)) && each.actor() != null && each.status() != null) {
+        found.put(each.isSelf() ? node.actor() : each.actor(), each.status());
+      }
+    }
+
+    var own = new HostList(self(), written, Map.of(), List.of(), node.unixMillis());
+    own.addSelf();
+    Host self = own.build().values().iterator().next();
+    stored.replaceAll((_, each) -> each.withSelf(false, each.bootId()));
+    stored.merge(self.name(), self, (old, _) -> old.withSelf(true, self.bootId()));
+    setHosts(stored);
     write();
+  }
+
+  /// A rename keeps the actor, and a power failure keeps the name.
+  private boolean isThisHost(Host stored) {
+    return stored.isSelf()
+        && (node.actor().equals(stored.actor()) || localNode.get().name().equals(stored.name()));
   }
 
   private <T> List<T> read(Function<CatalogRows, List<T>> query) {
@@ -109,20 +147,30 @@ public final class HostView implements AutoCloseable {
     }
   }
 
-  /// Replaces what the catalog says about a name. Does not block.
+  /// Applies the changes of one step of the health protocol together. Does not block.
   ///
-  /// @param host null if the catalog has no such node
-  public void put(String name, @Nullable CatalogHost host) {
-    CatalogHost before = host == null ? catalogHosts.remove(name) : catalogHosts.put(name, host);
-    if (isCatalogServed && (host == null ? before != null : !host.equals(before))) {
+  /// @param nodes has null for a name that the catalog no longer has
+  /// @param judged has null for an actor that is no longer judged
+  /// @param isComplete whether all nodes of the catalog and all verdicts have been passed by now
+  public synchronized void apply(
+      Map<String, @Nullable CatalogHost> nodes,
+      Map<ActorId, @Nullable HostStatus> judged,
+      boolean isComplete) {
+    boolean hasChanged = merge(nodes, catalogHosts) | merge(judged, statuses);
+    if (isComplete && (hasChanged || !isServing)) {
+      isServing = true;
       wake.run();
     }
   }
 
-  /// Reports that all nodes of the catalog have been [put][#put]. Does not block.
-  public void onCatalogServed() {
-    isCatalogServed = true;
-    wake.run();
+  private static <K, V> boolean merge(Map<K, @Nullable V> changes, Map<K, V> target) {
+    boolean hasChanged = false;
+    for (Map.Entry<K, @Nullable V> each : changes.entrySet()) {
+      V value = each.getValue();
+      V before = value == null ? target.remove(each.getKey()) : target.put(each.getKey(), value);
+      hasChanged |= !Objects.equals(before, value);
+    }
+    return hasChanged;
   }
 
   private void poll() {
@@ -150,28 +198,33 @@ public final class HostView implements AutoCloseable {
   }
 
   private void update() {
-    if (!(catalog == null ? node.isReady() : isCatalogServed)) {
-      return;
+    List<CatalogHost> nodes;
+    Map<ActorId, HostStatus> judged;
+    synchronized (this) {
+      if (!isServing) {
+        return;
+      }
+      nodes = List.copyOf(catalogHosts.values());
+      judged = new HashMap<>(statuses);
     }
     Moment now = node.now();
     Moment since = readyAt;
     boolean isFirst = since == null;
-    List<MemberView> members = node.hosts();
-    lost.update(members, now);
 
-    var list = new HostList(hosts, members, node.unixMillis());
-    list.addCatalog(catalogHosts.values(), ownName());
-    addSelf(list);
-    list.addMembers(member -> lost.isLastKnown(member, now));
+    // The members are read last, so that they are never older than the verdicts on them.
+    var list = new HostList(self(), hosts, judged, node.hosts(), node.unixMillis());
+    list.addCatalog(nodes);
+    list.addSelf();
+    list.addMembers();
     list.addRemoved(
-        isFirst && catalog != null ? read(HostTable::deletedNodes) : List.of(),
+        isFirst ? read(HostTable::deletedNodes) : List.of(),
         since == null || since.plus(MEMBERS_WAIT).isAfter(now));
     Map<String, Host> next = list.build();
 
     updatedAt = now;
     pollsToSkip = 1 + next.size() / HOSTS_PER_SKIPPED_POLL;
     if (isFirst || !next.equals(hosts)) {
-      hosts = Collections.unmodifiableMap(next);
+      setHosts(next);
       readyAt = isFirst ? now : since;
       listeners.forEach(Runnable::run);
       if (!isWriteFailing) {
@@ -180,17 +233,19 @@ public final class HostView implements AutoCloseable {
     }
   }
 
-  private String ownName() {
-    return catalog == null ? node.gossipAddress().expandedText() : catalog.localNode().name();
+  private HostList.Self self() {
+    return new HostList.Self(localNode.get(), node.actor(), node.bootId());
   }
 
-  private void addSelf(HostList list) {
-    Node self = catalog == null ? null : catalog.localNode();
-    list.addSelf(
-        ownName(),
-        node.actor(),
-        self == null ? node.gossipAddress().ipText() : self.address(),
-        self == null ? Map.of() : self.meta());
+  private void setHosts(Map<String, Host> next) {
+    var actors = new HashSet<ActorId>();
+    for (Host each : next.values()) {
+      if (each.actor() != null && each.state() != Host.State.REMOVED) {
+        actors.add(each.actor());
+      }
+    }
+    listed = actors;
+    hosts = Collections.unmodifiableMap(next);
   }
 
   private void write() {
@@ -199,7 +254,10 @@ public final class HostView implements AutoCloseable {
     }
     Map<String, Host> wanted = hosts;
     boolean isCurrent = isReady();
-    if (wanted.equals(written)) {
+    if (json.isOutdatedAt(node.now(), node.unixMillis())) {
+      json = new HostStatusJson(node.now(), node.unixMillis());
+    } else if (wanted.equals(written)) {
+      firstWrite.complete(null);
       isStored |= isCurrent;
       return;
     }
@@ -207,13 +265,15 @@ public final class HostView implements AutoCloseable {
     var _ =
         node.store()
             .replaceLocalRows(
-                LocalTable.HOSTS, wanted.values().stream().map(HostTable::toRow).toList())
+                LocalTable.HOSTS,
+                wanted.values().stream().map(each -> HostTable.toRow(each, json)).toList())
             .whenComplete(
                 (_, failure) -> worker.execute(() -> onWritten(wanted, isCurrent, failure)));
   }
 
   private void onWritten(Map<String, Host> rows, boolean isCurrent, @Nullable Throwable failure) {
     isWriting = false;
+    firstWrite.complete(null);
     isStored |= isCurrent;
     if (failure != null && !isWriteFailing) {
       LOG.log(
@@ -226,6 +286,21 @@ public final class HostView implements AutoCloseable {
       written = rows;
       write();
     }
+  }
+
+  /// The result completes when the view shows this host with its current boot ID, or the attempt has failed.
+  public CompletableFuture<Void> whenSelfIsStored() {
+    return firstWrite;
+  }
+
+  /// Returns whether [#start] has found the verdicts of this node's previous run.
+  public boolean isRestored() {
+    return isRestored;
+  }
+
+  /// Returns whether an actor has a host that has not been removed.
+  public boolean isListed(ActorId actor) {
+    return listed.contains(actor);
   }
 
   /// Returns whether the hosts are those of this run.

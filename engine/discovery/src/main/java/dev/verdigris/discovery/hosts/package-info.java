@@ -1,7 +1,7 @@
-/// The hosts of the cluster as this node sees them, for the view `verdigris_hosts` and for SQL zones.
+/// What this node knows about each host of the cluster, in memory and in the table behind the view `verdigris_hosts`.
 ///
-/// Start at [HostView], which owns the task queue `discovery-hosts`. It judges nothing itself: a host of the
-/// catalog has the verdict of the health protocol, and any other member has that of the membership.
+/// Start at [Host], and then at [HostView], which owns the task queue `discovery-hosts`. This package judges
+/// nothing: every host has the verdict of the health protocol.
 @NullMarked
 package dev.verdigris.discovery.hosts;
 

@@ -61,9 +61,6 @@ public final class CatalogLoader implements AutoCloseable {
   /// A catalog that does not fit is loaded again after this time, plus 20 times that of its last load.
   private static final Duration RELOAD_DELAY = Duration.ofSeconds(5);
 
-  /// The local health score (0 to 8) from which this node distrusts its own verdicts.
-  private static final int FAILING_PROBES_SCORE = 6;
-
   /// Receives events on the loader's thread. The methods must not block.
   public interface Listener {
     /// The catalog is complete, or has been read again because changes were lost.
@@ -221,9 +218,6 @@ public final class CatalogLoader implements AutoCloseable {
     boolean readsMembers =
         hasMembershipChanged.getAndSet(false) || !isAnnounced || pollsToSkip-- == 0;
     Map<ActorId, MemberView> members = readsMembers ? readMembers() : Map.of();
-    health.setDistrustsSelf(
-        !node.isCaughtUp()
-            || (node.localHealthScore() >= FAILING_PROBES_SCORE && !activeAddresses.isEmpty()));
     boolean hasTables = reader().read(CatalogRows::hasImportedTables);
     mayHaveImportedTables = hasTables;
     long now = node.now().nanos();

@@ -5,6 +5,8 @@ import dev.verdigris.discovery.catalog.Topic;
 import dev.verdigris.discovery.environment.CatalogStore;
 import dev.verdigris.discovery.environment.Environment;
 import dev.verdigris.discovery.healthtracker.HealthTracker;
+import dev.verdigris.discovery.hosts.Host;
+import dev.verdigris.discovery.hosts.HostView;
 import dev.verdigris.discovery.loader.CatalogLoader;
 import dev.verdigris.discovery.loader.MembershipView;
 import dev.verdigris.discovery.model.Check;
@@ -56,6 +58,7 @@ public final class ForeignRows {
   private final Catalog catalog;
   private final CatalogLoader loader;
   private final HealthTracker health;
+  private final HostView hosts;
   private final GroupSync rowSync;
 
   /// The last removal of failed nodes. Confined to the registry's thread.
@@ -66,7 +69,9 @@ public final class ForeignRows {
       Catalog catalog,
       CatalogLoader loader,
       HealthTracker health,
+      HostView hosts,
       GroupSync rowSync) {
+    this.hosts = hosts;
     this.rowSync = rowSync;
     this.health = health;
     this.node = node;
@@ -364,9 +369,13 @@ public final class ForeignRows {
         .anyMatch(each -> each.name().equals(catalog.localNode().name()));
   }
 
+  /// A host can be down while its agent is only suspected.
   private boolean isAlive(String host) {
     NodeView view = catalog.node(host);
-    return view != null && view.liveness() == NodeLiveness.ALIVE;
+    Host known = hosts.find(host);
+    return view != null
+        && view.liveness() == NodeLiveness.ALIVE
+        && (known == null || known.state() != Host.State.DOWN);
   }
 
   private static @Nullable NodeRow requireExternal(CatalogRows rows, String host)

@@ -87,11 +87,12 @@ public final class LocalRegistry implements AutoCloseable {
     this.node = node;
     this.catalog = catalog;
     this.settings = settings;
-    this.hosts = new HostView(node, catalog);
+    this.hosts = new HostView(node, catalog::localNode);
     this.health =
         new HealthTracker(
             node,
             catalog,
+            true,
             hosts,
             settings.unsupervisedMax(),
             requestFlush,
@@ -114,7 +115,7 @@ public final class LocalRegistry implements AutoCloseable {
     this.loader = new CatalogLoader(node, catalog, health, new LoaderEvents());
     this.foreignRows =
         new ForeignRows(
-            node, catalog, loader, health, new GroupSync(syncQueue, node.store()::syncRows));
+            node, catalog, loader, health, hosts, new GroupSync(syncQueue, node.store()::syncRows));
   }
 
   private final class LoaderEvents implements CatalogLoader.Listener {
@@ -146,7 +147,6 @@ public final class LocalRegistry implements AutoCloseable {
   ///
   /// @throws UncheckedIOException if the file cannot be read
   public void start() {
-    hosts.start();
     health.start();
     worker.run(this::open);
   }

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.discovery.hosts.Host.State;
 import dev.verdigris.discovery.model.Node;
+import dev.verdigris.healthprotocol.HostStatus;
+import dev.verdigris.healthprotocol.OwnerStatus.Verdict;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ClusterId;
 import dev.verdigris.model.NodeAddress;
@@ -12,6 +14,7 @@ import dev.verdigris.model.Timestamp;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.Liveness;
 import dev.verdigris.swim.MemberView;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -19,12 +22,15 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class HostListTest {
+  private static final HostList.Self SELF =
+      new HostList.Self(Node.of("self", "10.0.0.1"), new ActorId(9, 9), "boot");
   private static final ActorId ACTOR = new ActorId(1, 1);
   private static final String ADDRESS = "10.0.0.5:8787";
-  private static final CatalogHost WEB =
-      new CatalogHost(Node.of("web", "10.0.0.5"), ACTOR, State.ALIVE, false);
+  private static final CatalogHost WEB = new CatalogHost(Node.of("web", "10.0.0.5"), ACTOR, null);
 
   private Map<String, Host> hosts = Map.of();
+  private Map<ActorId, HostStatus> statuses = judged(Verdict.SUPERVISED);
+  private List<String> deleted = List.of();
   private long unixMillis;
   private boolean isStarting;
 
@@ -54,13 +60,12 @@ class HostListTest {
   }
 
   @Test
-  void hostWhoseRowIsDeletedFollowsTheMembershipUnderItsName() {
+  void hostWhoseRowIsDeletedKeepsItsNameAndItsVerdict() {
     update(List.of(WEB), List.of(member(Liveness.ALIVE, 1)));
 
-    update(List.of(), List.of(member(Liveness.SUSPECT, 1)));
-    assertThat(host("web").state()).isEqualTo(State.ALIVE);
+    statuses = judged(Verdict.UNSUPERVISED);
     update(List.of(), List.of(member(Liveness.DOWN, 1)));
-    assertThat(host("web").state()).isEqualTo(State.DOWN);
+    assertThat(host("web").state()).isEqualTo(State.UNSUPERVISED);
     update(List.of(), List.of());
 
     assertThat(hosts).containsOnlyKeys("web");
@@ -69,11 +74,47 @@ class HostListTest {
   }
 
   @Test
+  void memberThatHasNoVerdictYetChangesNoRow() {
+    statuses = judged(Verdict.DROPPED);
+    update(List.of(), List.of(member(Liveness.DOWN, 1)));
+    Map<String, Host> before = hosts;
+
+    statuses = Map.of();
+    update(List.of(), List.of(member(Liveness.ALIVE, 1)));
+
+    assertThat(hosts).isEqualTo(before);
+  }
+
+  @Test
+  void formerNameOfAHostStaysAsRemovedWithoutItsActorAndAddress() {
+    var renamed = new CatalogHost(Node.of("shop", "10.0.0.5"), ACTOR, null);
+    update(List.of(WEB), List.of(member(Liveness.ALIVE, 1)));
+
+    update(List.of(renamed), List.of(member(Liveness.ALIVE, 1)));
+    update(List.of(renamed), List.of(member(Liveness.ALIVE, 1)));
+
+    assertThat(host("shop").state()).isEqualTo(State.ALIVE);
+    assertThat(host("web"))
+        .extracting(Host::state, Host::actor, Host::address)
+        .containsExactly(State.REMOVED, null, "");
+  }
+
+  @Test
+  void ipv6AddressIsCanonicalWhileANameKeepsAllGroups() {
+    var spelled = new CatalogHost(Node.of("web", "FD00:7:0::03"), new ActorId(2, 2), null);
+
+    update(List.of(spelled), List.of(member("fd00:7::2", Liveness.ALIVE, 1)));
+
+    assertThat(host("[fd00:7:0:0:0:0:0:2]:8787").address()).isEqualTo("fd00:7::2");
+    assertThat(host("web").address()).isEqualTo("fd00:7::3");
+  }
+
+  @Test
   void removedHostThatReturnsAsAnExternalNodeIsForgotten() {
     update(List.of(WEB), List.of());
     update(List.of(), List.of());
 
-    update(List.of(new CatalogHost(WEB.node(), null, State.ALIVE, false)), List.of());
+    update(List.of(new CatalogHost(WEB.node(), null, null)), List.of());
 
     assertThat(hosts).isEmpty();
   }
@@ -92,22 +133,36 @@ class HostListTest {
   }
 
   @Test
-  void hostThatWasRemovedFirstIsForgottenAtTheLimit() {
+  void hostThatWasRemovedLastIsKeptAtTheLimit() {
+    deleted = manyNames();
+    update(List.of(WEB), List.of());
+
+    deleted = List.of();
+    update(List.of(), List.of());
+
+    assertThat(hosts).hasSize(HostList.REMOVED_MAX).containsKey("web");
+  }
+
+  @Test
+  void namesFromTombstonesEvictNoHostThatThisNodeHasKnown() {
     update(List.of(WEB), List.of());
     update(List.of(), List.of());
 
-    var list = new HostList(hosts, List.of(), ++unixMillis);
-    list.addRemoved(
-        IntStream.range(0, HostList.REMOVED_MAX).mapToObj(i -> "x" + i).toList(), false);
+    deleted = manyNames();
+    update(List.of(), List.of());
 
-    assertThat(list.build()).hasSize(HostList.REMOVED_MAX).doesNotContainKey("web");
+    assertThat(hosts).hasSize(HostList.REMOVED_MAX).containsKey("web");
+  }
+
+  private static List<String> manyNames() {
+    return IntStream.range(0, HostList.REMOVED_MAX).mapToObj(i -> "a" + i).toList();
   }
 
   private void update(List<CatalogHost> catalog, List<MemberView> members) {
-    var list = new HostList(hosts, members, ++unixMillis);
-    list.addCatalog(catalog, "self");
-    list.addMembers(_ -> false);
-    list.addRemoved(List.of(), isStarting);
+    var list = new HostList(SELF, hosts, statuses, members, ++unixMillis);
+    list.addCatalog(catalog);
+    list.addMembers();
+    list.addRemoved(deleted, isStarting);
     hosts = list.build();
   }
 
@@ -115,11 +170,19 @@ class HostListTest {
     return requireNonNull(hosts.get(name));
   }
 
+  private static Map<ActorId, HostStatus> judged(Verdict verdict) {
+    return Map.of(ACTOR, new HostStatus(null, null, verdict, false, null, null));
+  }
+
   private static MemberView member(Liveness liveness, int roundTripMillis) {
+    return member("10.0.0.5", liveness, roundTripMillis);
+  }
+
+  private static MemberView member(String ip, Liveness liveness, int roundTripMillis) {
     var identity =
         new Identity(
             ACTOR,
-            NodeAddress.of(new byte[] {10, 0, 0, 5}, 8787),
+            NodeAddress.of(InetAddress.ofLiteral(ip).getAddress(), 8787),
             new Timestamp(1),
             new ClusterId(0));
     return new MemberView(identity, 0, liveness, List.of(Duration.ofMillis(roundTripMillis)), null);

@@ -41,27 +41,26 @@ public final class Catalog implements dev.verdigris.sql.resolver.Catalog {
   }
 
   /// Returns a catalog in which `view` is another name of `table`, if the view is defined as
-  /// exactly that table's columns. Otherwise returns this catalog.
+  /// that table's first columns. Otherwise returns this catalog.
   public Catalog withSynonym(Connection connection, String view, String table) {
     Table target = find(table);
     String definition =
         connection
             .query("SELECT sql FROM sqlite_schema WHERE type = 'view' AND name = ?1", view)
             .text();
-    if (target == null || definition == null || !selectsAll(definition, target)) {
+    Matcher parts = PLAIN_VIEW.matcher(definition == null ? "" : definition);
+    if (target == null || !parts.matches() || !parts.group(2).equals(target.name())) {
+      return this;
+    }
+    List<String> selected = List.of(parts.group(1).split(", "));
+    List<Column> columns = target.columns().stream().limit(selected.size()).toList();
+    if (!selected.equals(columns.stream().map(Column::name).toList())) {
       return this;
     }
     var extended = new HashMap<>(tables);
-    extended.put(Name.of(view).folded(), target);
+    extended.put(
+        Name.of(view).folded(), new Table(target.name(), columns, target.keys(), target.rowid()));
     return new Catalog(extended);
-  }
-
-  private static boolean selectsAll(String createView, Table table) {
-    Matcher parts = PLAIN_VIEW.matcher(createView);
-    return parts.matches()
-        && List.of(parts.group(1).split(", "))
-            .equals(table.columns().stream().map(Column::name).toList())
-        && parts.group(2).equals(table.name());
   }
 
   /// Returns the table names as the schema spells them.

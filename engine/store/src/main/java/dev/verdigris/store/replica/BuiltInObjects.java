@@ -19,6 +19,8 @@ public final class BuiltInObjects {
   /// Follows `AS` in the definition of a built-in view.
   public static final String VIEW_MARKER = "/* built-in */";
 
+  private static final int PREVIOUS_HOST_COLUMNS = 10;
+
   private BuiltInObjects() {}
 
   /// Creates the tables that existing built-in views read, within the current transaction. A reseed
@@ -55,6 +57,12 @@ public final class BuiltInObjects {
     transactions.inTransaction(
         () -> {
           createTables(connection);
+          if (existing != null && existing.endsWith(SqlNames.PREVIOUS_HOSTS)) {
+            connection.exec("DELETE FROM " + SqlNames.HOSTS);
+            connection.exec(
+                "INSERT INTO %s SELECT *, NULL, NULL FROM %s"
+                    .formatted(SqlNames.HOSTS, SqlNames.PREVIOUS_HOSTS));
+          }
           connection.exec("DROP VIEW IF EXISTS " + SqlNames.quoted(name));
           if (wanted != null) {
             connection.exec(wanted);
@@ -86,12 +94,24 @@ public final class BuiltInObjects {
             }
           }
           changed.forEach((name, row) -> write(connection, table, name, row));
+          if (table == LocalTable.HOSTS) {
+            changed.forEach((name, row) -> copyHost(connection, name, row));
+          }
           transactions.recordLocalRows(
               changed.keySet().stream()
                   .map(name -> PackedKey.pack(List.of(SqlValue.of(name))))
                   .map(key -> new RowKey(table.tableName(), key))
                   .toList());
         });
+  }
+
+  private static void copyHost(
+      Connection connection, String name, @Nullable List<@Nullable Object> row) {
+    write(
+        connection,
+        LocalTable.PREVIOUS_HOSTS,
+        name,
+        row == null ? null : row.subList(0, PREVIOUS_HOST_COLUMNS));
   }
 
   private static List<@Nullable Object> valuesOf(Statement row) {

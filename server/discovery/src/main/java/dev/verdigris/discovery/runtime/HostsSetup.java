@@ -3,6 +3,7 @@ package dev.verdigris.discovery.runtime;
 import dev.verdigris.component.Component;
 import dev.verdigris.component.HostState;
 import dev.verdigris.discovery.checks.NetworkProbes;
+import dev.verdigris.discovery.healthtracker.HostMonitor;
 import dev.verdigris.discovery.hosts.Host;
 import dev.verdigris.discovery.hosts.HostTable;
 import dev.verdigris.discovery.hosts.HostView;
@@ -12,12 +13,16 @@ import dev.verdigris.store.SqlNames;
 import dev.verdigris.store.StoreException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /// Sets up the view `verdigris_hosts` on a real node.
 public final class HostsSetup {
   private static final System.Logger LOG = Component.logger(HostsSetup.class);
+
+  private static final Duration OWN_ROW_WAIT = Duration.ofSeconds(2);
 
   private HostsSetup() {}
 
@@ -34,21 +39,30 @@ public final class HostsSetup {
     }
   }
 
-  /// Creates the view, and fills it from the membership alone until the result is closed.
-  public static HostView followMembership(
-      NodeContext node, Path registrationFile, BugReporter bugs) {
+  /// Creates the view, and judges the hosts until the result is closed.
+  public static HostMonitor startMonitor(
+      NodeContext node, Duration unsupervisedMax, Path registrationFile, BugReporter bugs) {
     define(node);
     var store = new NodeStore(node, registrationFile);
-    var hosts =
-        new HostView(
-            new NodeEnvironment(node, "", store, new NetworkProbes(List.of()), bugs), null);
+    var monitor =
+        new HostMonitor(
+            new NodeEnvironment(node, "", store, new NetworkProbes(List.of()), bugs),
+            unsupervisedMax);
     try {
-      hosts.start();
-      return hosts;
+      monitor.start();
+      awaitOwnRow(monitor.hosts());
+      return monitor;
     } catch (RuntimeException failure) {
-      hosts.close();
+      monitor.close();
       throw failure;
     }
+  }
+
+  /// Waits until clients can read the current boot ID, which they store with their rows.
+  public static void awaitOwnRow(HostView view) {
+    view.whenSelfIsStored()
+        .completeOnTimeout(null, OWN_ROW_WAIT.toMillis(), TimeUnit.MILLISECONDS)
+        .join();
   }
 
   /// Returns the hosts for the server's commands, or none while they are those of the previous run.

@@ -11,11 +11,14 @@ import dev.verdigris.node.lifecycle.NodeStoppingException;
 import dev.verdigris.node.runtime.NodeContext;
 import dev.verdigris.node.status.LocalView.Requirement;
 import dev.verdigris.node.status.ProblemCode;
+import dev.verdigris.node.storage.DatabaseLock;
 import dev.verdigris.node.transport.Addresses;
 import dev.verdigris.protocol.Event;
 import dev.verdigris.protocol.Identity;
+import dev.verdigris.protocol.MemberUpdate;
 import dev.verdigris.swim.MemberView;
 import dev.verdigris.time.Moment;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -28,8 +31,18 @@ import org.jspecify.annotations.Nullable;
 record NodeEnvironment(
     NodeContext node, String release, CatalogStore store, Probes probes, BugReporter bugs)
     implements Environment {
+  private static final String BOOT_ID = readBootId();
+
   private interface Query<T> {
     T get() throws InterruptedException;
+  }
+
+  private static String readBootId() {
+    try {
+      return DatabaseLock.bootId();
+    } catch (IOException _) {
+      return "";
+    }
   }
 
   private static <T> T onEventLoop(Query<T> query) {
@@ -49,6 +62,11 @@ record NodeEnvironment(
   @Override
   public NodeAddress gossipAddress() {
     return Addresses.of(node.gossipAddress());
+  }
+
+  @Override
+  public String bootId() {
+    return BOOT_ID;
   }
 
   @Override
@@ -84,6 +102,16 @@ record NodeEnvironment(
   @Override
   public List<MemberView> hosts() {
     return onEventLoop(node::hosts);
+  }
+
+  @Override
+  public void restoreMembers(List<MemberUpdate> members) {
+    var _ =
+        onEventLoop(
+            () -> {
+              node.restoreMembers(members);
+              return true;
+            });
   }
 
   @Override

@@ -167,9 +167,21 @@ class SqlZoneTest {
     insertHosted("('app', NULL, '10.2.0.1', 'b')");
     hosts = Map.of("b", host(State.DOWN, false));
 
-    serve(new DnsConfig.SqlZone("internal", ALL, 0, false), 100);
+    serve(new DnsConfig.SqlZone("internal", ALL, 0, false, false), 100);
 
     awaitAnswer("app.internal", "A", "A 10.2.0.1");
+  }
+
+  @Test
+  void leavesOutTheRecordsOfUnknownHostsWithOnlyKnownHosts() {
+    insertHosted(
+        "('app', NULL, '10.2.0.1', 'a'), ('app', NULL, '10.2.0.2', 'gone'), ('app', NULL,"
+            + " '10.2.0.3', NULL)");
+    hosts = Map.of("a", host(State.ALIVE, false));
+
+    serve(new DnsConfig.SqlZone("internal", ALL, 0, true, true), 100);
+
+    awaitAnswer("app.internal", "A", "A 10.2.0.1; A 10.2.0.3");
   }
 
   @Test
@@ -334,7 +346,7 @@ class SqlZoneTest {
   }
 
   private static Host host(State state, boolean isLastKnown) {
-    return new Host("", null, "", state, 0, 0, Map.of(), isLastKnown, false);
+    return new Host("", null, "", state, 0, 0, Map.of(), isLastKnown, false, null, null);
   }
 
   private void execute(String sql) {
