@@ -177,6 +177,7 @@ final class DiscoveryCluster implements SimObserver, BugInjection, AutoCloseable
 
   void setState(DiscoveryInstance instance, DiscoveryInstance.State state) {
     instance.state = state;
+    instance.hasEndedWithItsHost = false;
     note(instance, instance + " is " + state);
   }
 
@@ -217,8 +218,10 @@ final class DiscoveryCluster implements SimObserver, BugInjection, AutoCloseable
             next.run();
           }
         };
-    var _ = agent.registry.stop().whenComplete((_, _) -> after(Duration.ofMillis(5), exit));
-    after(STOP_WAIT, exit);
+    if (host.hasDiscovery) {
+      var _ = agent.registry.stop().whenComplete((_, _) -> after(Duration.ofMillis(5), exit));
+    }
+    after(host.hasDiscovery ? STOP_WAIT : Duration.ZERO, exit);
   }
 
   void crash(DiscoveryHost host) {
@@ -230,6 +233,39 @@ final class DiscoveryCluster implements SimObserver, BugInjection, AutoCloseable
     beginOutage(host, Exit.UNANNOUNCED, "loses power");
     kill(host);
     host.state = DiscoveryHost.State.OFF;
+    host.boots++;
+  }
+
+  /// Lets the kernel of a host respond again before its agent starts.
+  void powerOn(DiscoveryHost host) {
+    note(null, host + " boots");
+    host.state = DiscoveryHost.State.RUNNING;
+  }
+
+  /// Lets a stopped agent start as a new actor, as it does if its last commits may be lost.
+  void endActor(DiscoveryHost host) {
+    note(null, host + " will be a new actor");
+    host.machine.actorEndsAfter = Long.MAX_VALUE;
+    host.identityChanges++;
+  }
+
+  /// Gives a stopped agent another node name.
+  void rename(DiscoveryHost host) {
+    host.formerNames.add(host.name);
+    host.name += "x";
+    host.identityChanges++;
+    note(null, host + " is renamed to " + host.name);
+  }
+
+  /// Puts a machine with an empty disk in the place of one that is off, under the same name and address.
+  void replace(DiscoveryHost host) {
+    note(null, host + " is replaced");
+    host.machine.actor = new ActorId(random.nextLong(), random.nextLong());
+    host.machine.checker.onDataLoss();
+    ((DiscoveryStore) host.machine.store).erase(host.machine.actor);
+    host.registrationFile = new byte[0];
+    host.identityChanges++;
+    host.replacements++;
   }
 
   /// Takes the CPU from an agent, and puts its host into `state` meanwhile.
@@ -522,7 +558,7 @@ final class DiscoveryCluster implements SimObserver, BugInjection, AutoCloseable
   }
 
   private String nameOf(Identity member) {
-    return hosts.get(SimHost.indexOf(member.address())).name;
+    return hostAt(member.address()).toString();
   }
 
   @Override

@@ -6,11 +6,13 @@ import dev.verdigris.sim.schedule.SeededRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// Populates a [DiscoveryCluster], and injects random faults that overlap. Each fault ends on its own.
@@ -35,11 +37,14 @@ final class DiscoveryFaults {
     MAINTENANCE,
     NODE_MAINTENANCE,
     AGENT_RESTARTS,
+    GROUP_RESTARTS,
     AGENT_CRASHES,
     AGENT_FLAPS,
     AGENT_LEAVES,
     PAUSE,
     POWER_FAILS,
+    RENAME,
+    REPLACEMENT,
     PARTITION,
     UDP_BLOCKED,
     LINK_FLAPS,
@@ -48,6 +53,18 @@ final class DiscoveryFaults {
     DISK_FULL,
     CLOCK_JUMPS
   }
+
+  private static final Set<Fault> NEED_DISCOVERY =
+      EnumSet.of(
+          Fault.INSTANCE_FAILS,
+          Fault.INSTANCE_FLAPS,
+          Fault.PORT_BLOCKED,
+          Fault.MOVE,
+          Fault.DEREGISTRATION,
+          Fault.MAINTENANCE,
+          Fault.NODE_MAINTENANCE,
+          Fault.AGENT_LEAVES,
+          Fault.RENAME);
 
   private final DiscoveryCluster cluster;
   private final DiscoveryClients clients;
@@ -81,8 +98,19 @@ final class DiscoveryFaults {
     double loss = random.nextInt(3) == 0 ? random.nextDouble(0.02) : 0;
     RandomGenerator rows = cluster.world.seededRandom.stream("rows");
     boolean doAllServeRows = rows.nextBoolean();
+    int withDiscovery = // all, none, or at least three
+        switch (random.nextInt(6)) {
+          case 0 -> 0;
+          case 1 -> random.nextInt(3, cluster.hosts.size() + 1);
+          default -> cluster.hosts.size();
+        };
     for (DiscoveryHost host : cluster.hosts) {
       host.loss = loss;
+      host.hasDiscovery = host.index < withDiscovery;
+      if (!host.hasDiscovery) {
+        cluster.after(between(0, 1), () -> cluster.start(host));
+        continue;
+      }
       host.hasSqlServices = doAllServeRows || rows.nextInt(3) == 0;
       var own = new ArrayList<>(List.of(create(host, COMMON, ANCHOR, Kind.NO_CHECK)));
       for (int i = 0; i < instancesPerHost; i++) {
@@ -167,7 +195,11 @@ final class DiscoveryFaults {
 
   private void inject(Fault fault, DiscoveryHost host) {
     Duration duration = (random.nextInt(3) == 0 ? between(0.5, 5) : between(5, 45)).plus(extension);
-    DiscoveryInstance instance = pickInstance(host);
+    if (!host.hasDiscovery && NEED_DISCOVERY.contains(fault)) {
+      return;
+    }
+    DiscoveryInstance instance =
+        host.hasDiscovery ? pickInstance(host) : DiscoveryInstance.ofHost(host);
     switch (fault) {
       case INSTANCE_FAILS ->
           claim(
@@ -215,6 +247,13 @@ final class DiscoveryFaults {
                       host,
                       fault == Fault.AGENT_LEAVES,
                       () -> end(duration, () -> cluster.start(host), done)));
+      case GROUP_RESTARTS -> {
+        Duration within = between(0, 5);
+        (random.nextBoolean() ? cluster.hosts : groupWith(host))
+            .forEach(each -> restartWithin(each, within, duration));
+      }
+      case RENAME -> rename(host, duration);
+      case REPLACEMENT -> replace(host, duration);
       case AGENT_CRASHES ->
           claim(
               host + " agent",
@@ -312,24 +351,104 @@ final class DiscoveryFaults {
         });
   }
 
-  /// The host returns without one of its instances, which follows later.
+  /// Stops or kills an agent, and starts it after up to `duration`, so that a group returns in any order.
+  private void restartWithin(DiscoveryHost host, Duration within, Duration duration) {
+    claim(
+        host + " agent",
+        done -> {
+          Runnable start =
+              () -> end(randomPartOf(duration).plusMillis(300), () -> cluster.start(host), done);
+          cluster.after(
+              randomPartOf(within),
+              () -> {
+                if (random.nextBoolean()) {
+                  cluster.stop(host, false, start);
+                } else {
+                  cluster.crash(host);
+                  start.run();
+                }
+              });
+        });
+  }
+
+  /// The kernel may return long before the agent. One of the host's instances follows later still.
   private void reboot(DiscoveryHost host, Duration duration) {
     claim(
         host + " agent",
         done -> {
+          Duration withoutAgent = random.nextInt(3) == 0 ? between(1, 30) : Duration.ZERO;
           cluster.powerOff(host);
-          end(duration, () -> cluster.start(host), done);
-          DiscoveryInstance late = pickInstance(host);
-          claim(
-              late,
-              started -> {
-                cluster.setState(late, State.DEAD);
-                end(
-                    duration.plus(between(1, 15)),
-                    () -> cluster.setState(late, State.HEALTHY),
-                    started);
-              });
+          if (random.nextInt(3) == 0) {
+            cluster.endActor(host);
+          }
+          cluster.after(duration, () -> cluster.powerOn(host));
+          end(duration.plus(withoutAgent), () -> cluster.start(host), done);
+          if (host.hasDiscovery) {
+            startLate(pickInstance(host), duration.plus(withoutAgent).plus(between(1, 15)));
+          }
         });
+  }
+
+  private void startLate(DiscoveryInstance instance, Duration delay) {
+    claim(
+        instance,
+        started -> {
+          cluster.setState(instance, State.DEAD);
+          instance.hasEndedWithItsHost = true;
+          end(delay, () -> cluster.setState(instance, State.HEALTHY), started);
+        });
+  }
+
+  private void rename(DiscoveryHost host, Duration duration) {
+    claimWhole(
+        host,
+        done ->
+            cluster.stop(
+                host,
+                false,
+                () -> {
+                  cluster.rename(host);
+                  cluster.after(duration, () -> startAndRegister(host, done));
+                }));
+  }
+
+  /// What only the old disk has would be lost, so this needs a moment at which all hosts have the same rows.
+  private void replace(DiscoveryHost host, Duration duration) {
+    if (cluster.hosts.stream().allMatch(each -> each.agent != null && cluster.isStoreWorking(each))
+        && cluster.hosts.stream().map(each -> each.machine.store.digest()).distinct().count() == 1
+        && cluster.hosts.stream().allMatch(each -> each.replacements == 0)) {
+      claimWhole(
+          host,
+          done -> {
+            cluster.powerOff(host);
+            cluster.replace(host);
+            cluster.after(duration, () -> startAndRegister(host, done));
+          });
+    }
+  }
+
+  /// Starts an agent, whose clients then register their instances and write their rows again.
+  private void startAndRegister(DiscoveryHost host, Runnable done) {
+    cluster.start(host);
+    Runnable next = done;
+    for (DiscoveryInstance each : cluster.instances) {
+      if (each.host == host && each.isRegistered && !each.isInFile) {
+        Runnable rest = next;
+        each.isPending = true;
+        next = () -> clients.register(each, null, rest);
+      }
+    }
+    next.run();
+  }
+
+  /// Begins a fault unless another has the agent of the host, its maintenance or one of its instances.
+  private void claimWhole(DiscoveryHost host, Consumer<Runnable> fault) {
+    var subjects = new ArrayList<>(List.of(host + " agent", host + " maintenance"));
+    IntStream.range(0, instancesPerHost).forEach(i -> subjects.add(host + " app" + i));
+    if (Collections.disjoint(claims, subjects)) {
+      claims.addAll(subjects);
+      fault.accept(() -> subjects.forEach(claims::remove));
+    }
   }
 
   /// Registers the ID at another address. The old application dies first, or keeps running.
@@ -348,7 +467,9 @@ final class DiscoveryFaults {
   private void deregister(DiscoveryInstance instance, Duration duration, Runnable done) {
     stallSomeStore();
     DiscoveryHost via =
-        random.nextBoolean() || instance.kind == Kind.ROW ? instance.host : pick(cluster.hosts);
+        random.nextBoolean() || instance.kind == Kind.ROW
+            ? instance.host
+            : pick(cluster.hosts.stream().filter(each -> each.hasDiscovery).toList());
     boolean returnsUnchanged = random.nextInt(3) == 0;
     clients.deregister(
         instance,
@@ -423,6 +544,7 @@ final class DiscoveryFaults {
 
   private void shiftClock(DiscoveryHost host, Duration by) {
     host.machine.shiftClock(by);
+    host.hasClockJumped = true;
     cluster.note(null, host + " shifts its clock by " + by);
   }
 
@@ -476,6 +598,10 @@ final class DiscoveryFaults {
 
   private Duration between(double minSeconds, double maxSeconds) {
     return Duration.ofMillis((long) (1_000 * random.nextDouble(minSeconds, maxSeconds)));
+  }
+
+  private Duration randomPartOf(Duration duration) {
+    return Duration.ofMillis(random.nextLong(duration.toMillis() + 1));
   }
 
   private <T> T pick(List<T> choices) {

@@ -86,6 +86,9 @@ final class DiscoveryInstance {
 
   State state = State.HEALTHY;
 
+  /// Whether it has been [State#DEAD] since its host lost power.
+  boolean hasEndedWithItsHost;
+
   /// Whether packets from other hosts to the port are dropped.
   boolean isFirewalled;
 
@@ -134,7 +137,7 @@ final class DiscoveryInstance {
 
   /// Returns whether a host can know of the instance.
   boolean isVisibleAt(DiscoveryHost asker) {
-    return kind != Kind.ROW || asker.hasSqlServices;
+    return asker.hasDiscovery && (kind != Kind.ROW || asker.hasSqlServices);
   }
 
   Service asRow() {

@@ -23,6 +23,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +37,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The view `verdigris_hosts` is judged by the same rules: a host is like an instance without a check, which
 /// is returned while it is routable.
+///
+/// The obligations of a host outlast its own restart, unless it could not store its verdicts.
 final class DiscoveryOracle {
   static final Duration SAMPLE_INTERVAL = Duration.ofMillis(200);
 
@@ -96,6 +99,21 @@ final class DiscoveryOracle {
     /// Whether the host has heard that the owner is in maintenance. That is announced, so it says nothing
     /// about whether a row's own withdrawal has arrived.
     boolean knowsOwnerMaintenance;
+
+    /// Whether the host has stored that a subject is lost, and its owner has not run since.
+    boolean isLost;
+
+    /// Since when a row that has ended with its owner has been left out; null if it has not.
+    @Nullable Long endedNanos;
+
+    /// The [DiscoveryHost#identityChanges] of the owner that the host has heard of.
+    int identityChanges;
+
+    /// The former names of the owner that the view has had.
+    final Set<String> names = new TreeSet<>();
+
+    /// The [DiscoveryHost#replacements] of the host to which this belongs.
+    int replacements;
   }
 
   /// The numbers of answers so far that had to include an instance, had to leave it out, or were free.
@@ -158,13 +176,29 @@ final class DiscoveryOracle {
   }
 
   private Obligation obligationOf(DiscoveryHost asker, DiscoveryInstance instance) {
-    return obligations
-        .computeIfAbsent(
+    Obligation[] all =
+        obligations.computeIfAbsent(
             instance,
             _ ->
                 Stream.generate(Obligation::new)
                     .limit(cluster.hosts.size())
-                    .toArray(Obligation[]::new))[asker.index];
+                    .toArray(Obligation[]::new));
+    if (all[asker.index].replacements != asker.replacements) {
+      all[asker.index] = new Obligation();
+      all[asker.index].replacements = asker.replacements;
+    }
+    return all[asker.index];
+  }
+
+  /// A new name or actor travels in rows. Until they have arrived, a host may have either verdict.
+  private boolean knowsIdentity(DiscoveryHost asker, DiscoveryHost owner, Obligation obligation) {
+    if (timeline.of(owner).sameIdentity.lasts(ROWS)
+        && timeline.of(asker, owner).heard.holds()
+        && timeline.of(asker).storeWorking.lasts(ROWS)
+        && timeline.of(owner).storeWorking.lasts(ROWS)) {
+      obligation.identityChanges = owner.identityChanges;
+    }
+    return obligation.identityChanges == owner.identityChanges;
   }
 
   /// Clients read the view before the catalog is ready. It then shows the stored rows, which must still have
@@ -172,7 +206,7 @@ final class DiscoveryOracle {
   private void checkView(DiscoveryHost asker) {
     HostFacts facts = timeline.of(asker);
     DiscoveryAgent agent = cluster.runningAgent(asker);
-    boolean isCurrent = agent != null && agent.registry.hosts().isReady();
+    boolean isCurrent = agent != null && agent.view().isReady();
     boolean isJudged = isCurrent || (agent != null && facts.storeWorking.lasts(KEEP_UNSUPERVISED));
     Set<String> routable = agent != null && isJudged ? routableAt(asker, agent) : Set.of();
     for (DiscoveryInstance subject : timeline.hostSubjects) {
@@ -180,15 +214,27 @@ final class DiscoveryOracle {
       updateMustReturn(asker, subject, obligation);
       String reason = whyLeftOut(asker, subject, obligation);
       if (isJudged && (isCurrent || reason == null)) {
-        compare(asker, subject, obligation, reason, routable.contains(subject.host.name));
+        compare(asker, subject, obligation, reason, routable.contains(subject.host.nameAt(asker)));
       }
       updateHealing(asker, subject, obligation);
-      Host row = agent != null && isCurrent ? agent.registry.hosts().find(subject.host.name) : null;
+      Host row = agent != null && isCurrent ? agent.view().find(subject.host.nameAt(asker)) : null;
+      if (agent != null && isCurrent && remembersVerdicts(asker)) {
+        checkFormerNames(asker, subject, obligation, agent.view().all().keySet());
+      }
       if (row != null) {
         compareHealing(
             asker, subject, obligation, row.isLastKnown(), row.isLastKnown() || row.isRoutable());
       }
     }
+  }
+
+  /// A zone would take a name that has left the view for that of an outside host.
+  private void checkFormerNames(
+      DiscoveryHost asker, DiscoveryInstance subject, Obligation obligation, Set<String> names) {
+    if (!names.containsAll(obligation.names)) {
+      throw violation(asker, subject, "has forgotten one of the names " + obligation.names);
+    }
+    subject.host.formerNames.stream().filter(names::contains).forEach(obligation.names::add);
   }
 
   /// The table waits for the database, whereas the list in memory must not.
@@ -201,9 +247,7 @@ final class DiscoveryOracle {
                 .query("SELECT name FROM " + SqlNames.HOSTS + " WHERE routable")
                 .stream()
                 .map(List::getFirst)
-            : agent.registry.hosts().all().values().stream()
-                .filter(Host::isRoutable)
-                .map(Host::name);
+            : agent.view().all().values().stream().filter(Host::isRoutable).map(Host::name);
     return names.collect(Collectors.toSet());
   }
 
@@ -255,7 +299,11 @@ final class DiscoveryOracle {
     Streak heard = timeline.of(asker, instance.host).heard;
     obligation.hasRows &=
         instance.isRegistered && (instance.kind != Kind.ROW || !instance.isInMaintenance);
-    if (!good.holds() || !cluster.canConnect(asker, instance) || !hasEvidence(asker, instance)) {
+    obligation.hasRows &= knowsIdentity(asker, instance.host, obligation);
+    if (!good.holds()
+        || !knowsIdentity(asker, instance.host, obligation)
+        || !cluster.canConnect(asker, instance)
+        || !hasEvidence(asker, instance)) {
       obligation.mustReturn = false;
     } else if (!obligation.mustReturn && good.lasts(checkBound(instance)) && heard.holds()) {
       obligation.mustReturn =
@@ -283,11 +331,12 @@ final class DiscoveryOracle {
       return true;
     }
     boolean hasLeft = host.exit == Exit.LEFT && !owner.serving.lasts(SETTLE);
-    // After a crash, the owner has no evidence of its own until its first checks have ended.
+    // Until its first checks have ended, the owner has only the evidence of its peers.
     boolean hasSeenOutageBegin =
         asker == host
-            ? host.exit == Exit.STOPPED && owner.isSingleOutage
-            : timeline.of(asker).serving.lasts(SETTLE);
+            ? host.exit == Exit.STOPPED && owner.isSingleOutage && hasServingPeer(host)
+            : timeline.of(asker).serving.lasts(SETTLE)
+                || (instance.kind.outlivesOwner() && remembersVerdicts(asker));
     if (!isOpenToPeers || hasLeft || !hasSeenOutageBegin || !doAllHaveRows(instance)) {
       return false;
     }
@@ -307,6 +356,17 @@ final class DiscoveryOracle {
     return timeline.clean.lasts(SETTLE)
         && owner.isSingleOutage
         && owner.outage.compareTo(grace) < 0;
+  }
+
+  private boolean hasServingPeer(DiscoveryHost host) {
+    return cluster.hosts.stream()
+        .anyMatch(
+            each -> each != host && each.hasDiscovery && timeline.of(each).serving.lasts(SETTLE));
+  }
+
+  /// A stored time is as wrong as the clock.
+  private boolean remembersVerdicts(DiscoveryHost asker) {
+    return timeline.of(asker).storeWorking.lasts(KEEP_UNSUPERVISED) && !asker.hasClockJumped;
   }
 
   /// Returns whether the probers of an instance may not know it, so that it first follows its host.
@@ -360,13 +420,47 @@ final class DiscoveryOracle {
 
   private @Nullable String whyLeftOut(
       DiscoveryHost asker, DiscoveryInstance instance, Obligation obligation) {
+    String reason = whyLeftOutNow(asker, instance, obligation);
+    String lasting = whyStillLeftOut(asker, instance, obligation);
+    boolean isJudged = knowsIdentity(asker, instance.host, obligation);
+    return isJudged && reason != null ? reason : lasting;
+  }
+
+  /// These reasons outlast the fault that they began with, and a restart of the host that asks.
+  private @Nullable String whyStillLeftOut(
+      DiscoveryHost asker, DiscoveryInstance instance, Obligation obligation) {
+    HostFacts owner = timeline.of(instance.host);
+    Duration lost = isFirstFault() ? DOWN_ALONE : DOWN;
+    boolean isLostNow =
+        lasts(asker, owner.off, lost)
+            && timeline.orderly.lasts(lost)
+            && timeline.of(asker).storeWorking.lasts(SPREAD);
+    obligation.isLost = owner.silent.holds() && (obligation.isLost || isLostNow);
+    if (!instance.hasEndedWithItsHost || !timeline.clean.holds() || !remembersVerdicts(asker)) {
+      obligation.endedNanos = null;
+    } else if (isLostNow && instance.kind == Kind.ROW) {
+      obligation.endedNanos = cluster.now();
+    }
+    if (mayUseLastKnown(asker, instance)) {
+      return null;
+    } else if (obligation.isLost) {
+      return "its host was lost, and its agent has not returned";
+    }
+    return obligation.endedNanos != null
+            && cluster.now() - obligation.endedNanos < KEEP_UNSUPERVISED.toNanos()
+        ? "it has not run since its host rebooted"
+        : null;
+  }
+
+  private @Nullable String whyLeftOutNow(
+      DiscoveryHost asker, DiscoveryInstance instance, Obligation obligation) {
     InstanceFacts facts = timeline.of(instance);
     PairFacts pair = timeline.of(asker, instance.host);
     Streak maintenance = timeline.of(timeline.hostSubjects.get(instance.host.index)).withdrawn;
     obligation.knowsOwnerMaintenance |= maintenance.lasts(SPREAD) && pair.heard.lasts(SPREAD);
     obligation.knowsOwnerMaintenance &= maintenance.holds() && asker.agent != null;
     Streak withdrawn = instance.kind == Kind.ROW ? facts.unlisted : facts.withdrawn;
-    if (!withdrawn.holds() || asker.agent == null) {
+    if (!withdrawn.holds() || asker.agent == null || !asker.hasDiscovery) {
       obligation.whileWithdrawn = null;
     } else if (withdrawn.lasts(SPREAD) && isWithdrawalHeard(asker, instance)) {
       obligation.whileWithdrawn = "it was deregistered, moved or put into maintenance";
@@ -471,7 +565,8 @@ final class DiscoveryOracle {
     }
     if (cluster.membershipFaults == cluster.faultsAfterWideFault
         && timeline.of(asker).running.lasts(OWN_START)
-        && (timeline.of(instance.host).off.lasts(WIDE_FAULT) || pair.unheard.lasts(WIDE_FAULT))) {
+        && (timeline.of(instance.host).off.lasts(WIDE_FAULT)
+            || (pair.unheard.lasts(WIDE_FAULT) && pair.unlinked.holds()))) {
       return "that host is lost with its whole group";
     }
     if (instance.kind == Kind.HTTP_REMOTE
@@ -518,7 +613,7 @@ final class DiscoveryOracle {
     String view =
         listed == null
             ? instance.kind == Kind.HOST
-                ? String.valueOf(agent.registry.hosts().find(instance.host.name))
+                ? String.valueOf(agent.view().find(instance.host.nameAt(asker)))
                 : "nothing"
             : listed.address()
                 + ":"

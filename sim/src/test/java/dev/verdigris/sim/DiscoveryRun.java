@@ -155,7 +155,9 @@ final class DiscoveryRun {
       if ((each.isRegistered || each.isPending) && isIncluded.test(each)) {
         each.definitions()
             .forEach(
-                one -> expected.add(each.host + "/" + one.service().id() + "@" + each.endpoint()));
+                one ->
+                    expected.add(
+                        each.host.name + "/" + one.service().id() + "@" + each.endpoint()));
       }
     }
     return expected;
@@ -190,23 +192,25 @@ final class DiscoveryRun {
             + ", and has unhealthy "
             + unhealthy;
       }
-      List<String> rows =
-          host
-              .machine
-              .store
-              .query("SELECT name || ' ' || state FROM " + SqlNames.HOSTS + " ORDER BY name")
-              .stream()
-              .map(row -> row.getFirst())
-              .toList();
-      if (!rows.equals(
-          cluster.hosts.stream().map(each -> each.name + " alive").sorted().toList())) {
-        return "the view of " + host + " has " + agent.registry.hosts().all().values();
+      if (!viewOf(host)
+          .equals(
+              cluster.hosts.stream().map(each -> each.nameAt(host) + " alive").sorted().toList())) {
+        return "the view of " + host + " has " + agent.view().all().values();
       }
       if (!agent.registry.problems().isEmpty()) {
         return host + " reports " + agent.registry.problems();
       }
     }
     return null;
+  }
+
+  /// Omits the former names of hosts, which the oracle judges.
+  private static List<String> viewOf(DiscoveryHost asker) {
+    String sql = "SELECT name || ' ' || state FROM %s WHERE state <> 'removed'";
+    return asker.machine.store.query(sql.formatted(SqlNames.HOSTS)).stream()
+        .map(row -> Objects.requireNonNull(row.getFirst()))
+        .sorted()
+        .toList();
   }
 
   private static @Nullable String findWrongRows(DiscoveryCluster cluster) {
@@ -223,7 +227,7 @@ final class DiscoveryRun {
                   + ") UNION ALL SELECT 'request ' || node || '/' || id FROM "
                   + CatalogTables.DEREGISTRATIONS)
           .forEach(row -> rows.add(row.getFirst()));
-      if (!rows.equals(expected)) {
+      if (host.hasDiscovery && !rows.equals(expected)) {
         return "the SQL view of " + host + compare(expected, rows);
       }
       if (!store.digest().equals(first)) {

@@ -61,9 +61,9 @@ final class DiscoveryStore implements HostStore, DiscoveryAgent.Database {
   /// Creating the tables for each host would be a large part of a run's cost.
   private static final String TEMPLATE = latin1(template());
 
-  private final ActorId actor;
   private final ArrayDeque<Supplier<@Nullable Commit>> writes = new ArrayDeque<>();
   private final List<Runnable> machineFollowers = new ArrayList<>();
+  private ActorId actor;
   private byte[] disk;
   private HybridClock clock = new HybridClock(() -> 0);
   private @Nullable Replica replica;
@@ -71,11 +71,26 @@ final class DiscoveryStore implements HostStore, DiscoveryAgent.Database {
 
   DiscoveryStore(ActorId actor) {
     this.actor = actor;
+    disk = emptyDisk(actor);
+  }
+
+  private static byte[] emptyDisk(ActorId actor) {
     // ISO 8859-1 maps bytes to characters one to one.
-    disk =
-        TEMPLATE
-            .replace(latin1(PLACEHOLDER_ACTOR.toBytes()), latin1(actor.toBytes()))
-            .getBytes(StandardCharsets.ISO_8859_1);
+    return TEMPLATE
+        .replace(latin1(PLACEHOLDER_ACTOR.toBytes()), latin1(actor.toBytes()))
+        .getBytes(StandardCharsets.ISO_8859_1);
+  }
+
+  /// Replaces the database by an empty one. The host must be down.
+  void erase(ActorId newActor) {
+    actor = newActor;
+    disk = emptyDisk(newActor);
+  }
+
+  @Override
+  public void assignNewActor(ActorId newActor, long lastPreviousVersion) {
+    actor = newActor;
+    disk = Replica.assignNewActor(disk, newActor, lastPreviousVersion);
   }
 
   /// Opens a database with the tables and no rows.

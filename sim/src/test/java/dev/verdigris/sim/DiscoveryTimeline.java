@@ -55,6 +55,9 @@ final class DiscoveryTimeline {
     /// Gossip with every other host is cut in at least one direction, so membership declares them down.
     final Streak disconnected = new Streak();
 
+    /// It has kept its name and its actor.
+    final Streak sameIdentity = new Streak();
+
     /// The node is not in maintenance.
     final Streak inService = new Streak();
 
@@ -72,6 +75,7 @@ final class DiscoveryTimeline {
 
     private long outageStartNanos;
     private int processCount;
+    private int identityChanges;
 
     /// Whether the agent has started or resumed since the last update, even if it has ended again.
     private boolean hasJustReturned;
@@ -85,8 +89,10 @@ final class DiscoveryTimeline {
       hasJustReturned =
           host.machine.processCount != processCount || (agent != null && !running.holds());
       processCount = host.machine.processCount;
+      sameIdentity.update(identityChanges == host.identityChanges);
+      identityChanges = host.identityChanges;
       running.update(agent != null);
-      isolated.update(agent != null && agent.registry.health().failures().isIsolated());
+      isolated.update(agent != null && agent.isIsolated());
       off.update(host.state == DiscoveryHost.State.OFF);
       silent.update(agent == null && !hasJustReturned);
       disconnected.update(
@@ -96,7 +102,7 @@ final class DiscoveryTimeline {
                       each == host
                           || cluster.world.network.isCutEitherWay(each.index, host.index)));
       fileWorking.update(host.agent == null || host.agent.canWriteRegistrations());
-      serving.update(agent != null && agent.catalog.isReady());
+      serving.update(agent != null && agent.isServing());
       storeWorking.update(cluster.isStoreWorking(host));
       inService.update(!host.isInMaintenance && !host.isMaintenancePending);
       outage = serving.holds() ? outage : Duration.ofNanos(nowNanos - outageStartNanos);
