@@ -175,7 +175,9 @@ final class EvidenceCollector {
         outage.awaitConfirmation(id, now); // this node has just started, and has no evidence yet
       }
       Evidence found =
-          host.doPeersProbe() ? findingsOn(owner, id, probers, onHost, now) : Evidence.INCOMPLETE;
+          host.doPeersProbe()
+              ? findingsOn(owner, outage, id, probers, onHost, now)
+              : Evidence.INCOMPLETE;
       boolean isBacked =
           outage.kept.containsKey(id) ? isReturning && outage.isBacked(id, now) : host.isCutOff();
       Support support;
@@ -218,12 +220,15 @@ final class EvidenceCollector {
   }
 
   private Evidence findingsOn(
-      Owner owner, String id, List<ActorId> probers, Evidence onHost, Moment now) {
+      Owner owner, Outage outage, String id, List<ActorId> probers, Evidence onHost, Moment now) {
     if (!directory.followsHost(owner.actor, id)) {
       return Evidence.of(owner.actor, id, probers, ring, gossip, now);
     }
     // An instance with a port may still be confirmed although its host's gossip port is blocked.
-    boolean isDecisive = onHost == Evidence.CONFIRMED || !assigner.isProbeable(owner, id);
+    // Once it is left out, only a test of that port brings it back.
+    boolean isDecisive =
+        (onHost == Evidence.CONFIRMED && !outage.isLeftOut(id, now))
+            || !assigner.isProbeable(owner, id);
     return fallback.evidenceOn(
         owner.actor, id, probers, isDecisive ? onHost : Evidence.INCOMPLETE, now);
   }

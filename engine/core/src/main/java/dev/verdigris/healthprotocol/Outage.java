@@ -136,6 +136,10 @@ final class Outage {
     return backing != null && backing.until.isAfter(now);
   }
 
+  boolean isLeftOut(String instance, Moment now) {
+    return isDown(now) && kept.containsKey(instance) && !isBacked(instance, now);
+  }
+
   void drop(String instance) {
     kept.remove(instance);
     dropped.add(instance);
