@@ -90,6 +90,24 @@ class HostRestartScenarioTest {
   }
 
   @Test
+  void rowThatIsLeftOutDoesNotFollowItsHostWhenItsOnlyProberWithdraws() {
+    DiscoveryInstance row = add("row", Kind.ROW, 80);
+    observer.hasSqlServices = true;
+    ring.forEach(cluster::start);
+    clients.register(row, null, () -> {});
+    var _ = DiscoveryRun.settle(cluster, clients);
+    cluster.stop(ring.get(1), false, () -> {});
+    run(10);
+    cluster.crash(owner);
+    cluster.setState(row, DiscoveryInstance.State.DEAD);
+    run(10);
+
+    cluster.start(ring.get(1));
+
+    assertStays(10, () -> !serves(observer, row));
+  }
+
+  @Test
   void isolatedNodeKeepsItsLastKnownHostsAcrossARestart() {
     start(true);
     var _ = cluster.cut(List.of(observer), ring.subList(0, 4), true, true);
@@ -125,16 +143,34 @@ class HostRestartScenarioTest {
 
     cluster.start(owner);
 
-    assertStays(20, () -> !agent().returns(row));
+    assertStays(20, () -> !serves(observer, row) && !serves(owner, row));
     assertThat(view().isRoutable()).isTrue();
     long connections = agent().probes.connections;
     run(10);
     assertThat(agent().probes.connections).as("tests besides the probers'").isEqualTo(connections);
     restartObserver();
-    assertStays(20, () -> !agent().returns(row));
+    assertStays(20, () -> !serves(observer, row));
     cluster.setState(row, DiscoveryInstance.State.HEALTHY);
     run(2);
     assertThat(agent().returns(row)).isTrue();
+  }
+
+  @Test
+  void nodeThatWasStoppedNoticesTheRebootOfAHostThatIsANewActorNow() {
+    DiscoveryInstance row = add("row", Kind.ROW, 80);
+    start(true);
+    cluster.crash(observer);
+    cluster.powerOff(owner);
+    cluster.setState(row, DiscoveryInstance.State.DEAD);
+    cluster.endActor(owner);
+    run(10);
+    cluster.start(owner);
+    run(20);
+
+    cluster.start(observer);
+
+    assertStays(20, () -> !serves(observer, row));
+    assertThat(view().isRoutable()).isTrue();
   }
 
   @Test
@@ -152,7 +188,7 @@ class HostRestartScenarioTest {
     run(10);
     cluster.start(owner);
 
-    assertStays(590, () -> !agent().returns(row));
+    assertStays(590, () -> !serves(observer, row));
     run(20);
     assertThat(agent().returns(row)).isTrue();
   }
@@ -211,6 +247,11 @@ class HostRestartScenarioTest {
     cluster.instances.forEach(each -> clients.register(each, null, () -> {}));
     var _ = DiscoveryRun.settle(cluster, clients);
     run(10); // probers that have just joined are on probation
+  }
+
+  private static boolean serves(DiscoveryHost asker, DiscoveryInstance instance) {
+    DiscoveryAgent agent = requireNonNull(asker.agent);
+    return agent.isServing() && agent.returns(instance);
   }
 
   private void restartObserver() {

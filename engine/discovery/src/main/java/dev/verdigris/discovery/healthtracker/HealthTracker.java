@@ -7,6 +7,7 @@ import dev.verdigris.discovery.catalog.ServiceView;
 import dev.verdigris.discovery.environment.Environment;
 import dev.verdigris.discovery.environment.TaskQueue.Timer;
 import dev.verdigris.discovery.hosts.CatalogHost;
+import dev.verdigris.discovery.hosts.Host;
 import dev.verdigris.discovery.hosts.HostView;
 import dev.verdigris.discovery.model.Check;
 import dev.verdigris.discovery.model.Instance;
@@ -99,6 +100,9 @@ public final class HealthTracker implements AutoCloseable {
 
   private final Map<ActorId, @Nullable HostStatus> changedHosts = new HashMap<>();
 
+  /// The owners of the nodes in the previous run, until the catalog has loaded each node.
+  private final Map<String, ActorId> storedOwners = new HashMap<>();
+
   private HealthProtocol.Settings settings;
   private @Nullable HealthProtocol protocol;
   private boolean isSummaryScheduled;
@@ -168,6 +172,11 @@ public final class HealthTracker implements AutoCloseable {
             now);
     protocol = created;
     stored.forEach((actor, status) -> created.restore(actor, status, now));
+    for (Host each : hosts.all().values()) {
+      if (each.actor() != null && stored.containsKey(each.actor())) {
+        storedOwners.put(each.name(), each.actor());
+      }
+    }
     for (MemberView each : members) {
       Identity member = each.identity();
       if (each.liveness().isActive()) {
@@ -381,6 +390,7 @@ public final class HealthTracker implements AutoCloseable {
     thread.run(
         () -> {
           configure(settings.unsupervisedMax(), true, settings.distrustsSelf());
+          storedOwners.clear();
           summarize(storedDownRows);
         });
   }
@@ -422,6 +432,10 @@ public final class HealthTracker implements AutoCloseable {
   /// In a task: sets the owner of a node that has been added, or null if it is external or removed.
   public void setOwner(String name, @Nullable ActorId owner) {
     ActorId before = directory.setOwner(name, owner);
+    ActorId stored = storedOwners.remove(name);
+    if (stored != null && owner != null && !stored.equals(owner)) {
+      protocol().onOwnerReplaced(stored, owner, node.now()); // while this node was stopped
+    }
     if (before != null && !before.equals(owner)) {
       names.remove(before, name);
     }

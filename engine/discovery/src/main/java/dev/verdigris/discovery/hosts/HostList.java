@@ -7,6 +7,7 @@ import dev.verdigris.healthprotocol.HostStatus;
 import dev.verdigris.healthprotocol.OwnerStatus.Verdict;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.NodeAddress;
+import dev.verdigris.protocol.Identity;
 import dev.verdigris.swim.MemberView;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -75,10 +76,16 @@ final class HostList {
   /// Adds the members that the catalog lacks. One whose row has been deleted keeps its name.
   void addMembers() {
     var earlier = new HashMap<@Nullable ActorId, Host>();
-    previous.values().forEach(each -> earlier.put(each.actor(), each));
+    var atAddress = new HashMap<NodeAddress, Identity>();
+    for (Host each : previous.values()) {
+      earlier.put(each.actor(), each);
+      if (each.status() != null && each.status().member() instanceof Identity identity) {
+        atAddress.merge(identity.address(), identity, HostList::later);
+      }
+    }
     for (MemberView member : members.values()) {
-      ActorId actor = member.identity().actor();
       NodeAddress address = member.identity().address();
+      ActorId actor = currentActor(member.identity(), atAddress.get(address));
       String name = address.expandedText();
       Host before = earlier.get(actor);
       obsolete.add(name);
@@ -93,6 +100,19 @@ final class HostList {
         add(name, actor, address.ipText(), Map.of(), null);
       }
     }
+  }
+
+  /// An outdated member list can have a former actor of a host as alive. Such an actor announces nothing.
+  ///
+  /// @param known the member that was last listed at the same address
+  private ActorId currentActor(Identity member, @Nullable Identity known) {
+    HostStatus status = statuses.get(member.actor());
+    boolean hasAnnounced = status != null && status.bootId() != null;
+    return known == null || hasAnnounced ? member.actor() : later(member, known).actor();
+  }
+
+  private static Identity later(Identity one, Identity other) {
+    return other.generation().isAfter(one.generation()) ? other : one;
   }
 
   /// Adds the names that no source has any more.

@@ -119,7 +119,7 @@ public final class HostView implements AutoCloseable {
     isRestored = !members.isEmpty() && stored.values().stream().anyMatch(this::isThisHost);
     for (Host each : stored.values()) {
       if ((isRestored || isThisHost(each)) && each.actor() != null && each.status() != null) {
-        found.put(each.isSelf() ? node.actor() : each.actor(), each.status());
+        found.put(each.actor(), each.status());
       }
     }
 

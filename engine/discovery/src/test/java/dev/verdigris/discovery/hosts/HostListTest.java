@@ -20,6 +20,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class HostListTest {
   private static final HostList.Self SELF =
@@ -97,6 +99,28 @@ class HostListTest {
     assertThat(host("web"))
         .extracting(Host::state, Host::actor, Host::address)
         .containsExactly(State.REMOVED, null, "");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void formerActorFromAnOutdatedMemberListChangesNoRow(boolean hasCatalog) {
+    List<CatalogHost> catalog = hasCatalog ? List.of(WEB) : List.of();
+    MemberView current = member(Liveness.DOWN, 1);
+    Identity identity = current.identity();
+    var former =
+        new Identity(new ActorId(7, 7), identity.address(), new Timestamp(0), identity.cluster());
+    statuses =
+        Map.of(
+            ACTOR,
+            new HostStatus(identity, "boot", Verdict.DROPPED, false, null, null),
+            former.actor(),
+            new HostStatus(former, null, Verdict.SUPERVISED, false, null, null));
+    update(catalog, List.of(current));
+    Map<String, Host> before = hosts;
+
+    update(catalog, List.of(new MemberView(former, 0, Liveness.ALIVE, List.of(), null)));
+
+    assertThat(hosts).isEqualTo(before);
   }
 
   @Test
