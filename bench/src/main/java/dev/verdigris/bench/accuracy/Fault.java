@@ -40,6 +40,7 @@ public enum Fault {
   ROLLING_RESTART(Group.STARTS, "all five agents restart, one after another"),
   THROTTLED_RESTART(Group.STARTS, "the agent restarts, and runs 10 % of the time for 30 s"),
   SIMULTANEOUS_RESTART(Group.STARTS, "all five agents restart at once"),
+  STAGGERED_RETURN(Group.STARTS, "all five agents stop, and return one by one"),
   NO_UDP(Group.NETWORK, "no UDP anywhere; one instance fails, and another restarts"),
   NO_UDP_AT_HOST(Group.NETWORK, "no UDP at one host, whose instance then restarts"),
   LINK_FLAPS(Group.NETWORK, "a link is down for 3 s and up for 4 s, five times");
@@ -199,6 +200,7 @@ public enum Fault {
         victim.throttleAgent(Duration.ofSeconds(30));
       }
       case SIMULTANEOUS_RESTART -> testbed.restartAgentsAtOnce();
+      case STAGGERED_RETURN -> testbed.stopAgentsAndStartInTurn(Duration.ofSeconds(5));
       case NO_UDP -> {
         testbed.dropUdp();
         sleep(10);

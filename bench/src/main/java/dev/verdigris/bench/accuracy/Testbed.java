@@ -259,6 +259,17 @@ final class Testbed {
     }
   }
 
+  /// The last agent to stop has seen the others stop, and returns first.
+  void stopAgentsAndStartInTurn(Duration interval) throws IOException, InterruptedException {
+    for (Host host : hosts) {
+      host.stopAgent(Signal.TERM);
+    }
+    for (Host host : hosts.reversed()) {
+      host.startAgent();
+      Thread.sleep(interval);
+    }
+  }
+
   /// Sets the metadata `probe_remotely` on all instances. Consul has no equivalent.
   void probeRemotely(boolean enabled) throws IOException, InterruptedException {
     if (product.isVerdigris()) {
