@@ -192,13 +192,23 @@ final class DiscoveryOracle {
 
   /// A new name or actor travels in rows. Until they have arrived, a host may have either verdict.
   private boolean knowsIdentity(DiscoveryHost asker, DiscoveryHost owner, Obligation obligation) {
-    if (timeline.of(owner).sameIdentity.lasts(ROWS)
+    if (obligation.identityChanges != owner.identityChanges
+        && timeline.of(owner).sameIdentity.lasts(ROWS)
+        && (asker == owner || asker.identityChanges == 0 || hasMet(asker, owner))
         && timeline.of(asker, owner).heard.holds()
         && timeline.of(asker).storeWorking.lasts(ROWS)
         && timeline.of(owner).storeWorking.lasts(ROWS)) {
       obligation.identityChanges = owner.identityChanges;
     }
     return obligation.identityChanges == owner.identityChanges;
+  }
+
+  /// Two new actors know only each other's former actors, so they meet through a bootstrap peer, whose
+  /// announcements back off.
+  private static boolean hasMet(DiscoveryHost asker, DiscoveryHost owner) {
+    return asker.agent != null
+        && asker.agent.members().stream()
+            .anyMatch(each -> each.identity().actor().equals(owner.machine.actor));
   }
 
   /// Clients read the view before the catalog is ready. It then shows the stored rows, which must still have
@@ -438,7 +448,8 @@ final class DiscoveryOracle {
     obligation.isLost = owner.silent.holds() && (obligation.isLost || isLostNow);
     if (!instance.hasEndedWithItsHost || !timeline.clean.holds() || !remembersVerdicts(asker)) {
       obligation.endedNanos = null;
-    } else if (isLostNow && instance.kind == Kind.ROW) {
+    } else if (instance.kind == Kind.ROW
+        && (isLostNow || (asker == instance.host && owner.off.holds()))) {
       obligation.endedNanos = cluster.now();
     }
     if (mayUseLastKnown(asker, instance)) {
