@@ -132,10 +132,12 @@ final class HostOptions {
   /// that by repeating the node's name in --name.
   boolean isCopy(PkiFiles pki, Applicant node, Config config) throws IOException {
     boolean hasLostAddress = hasLostAddress(node, config);
-    if (name != null && (name.equalsIgnoreCase(node.name()) || hasLostAddress)) {
-      return !name.equalsIgnoreCase(node.name());
-    }
     HostIdentity current = HostIdentity.current();
+    if (Objects.requireNonNullElse(name, current.hostName()).equalsIgnoreCase(node.name())) {
+      return false;
+    } else if (name != null && hasLostAddress) {
+      return true;
+    }
     return HostIdentity.recordedIn(pki)
         .filter(recorded -> current.isCopyOf(recorded, hasLostAddress))
         .isPresent();
