@@ -211,6 +211,23 @@ def test_every_host_is_replaced_from_one_image_and_one_token(fleet: ImageFleet) 
 
 
 @pytest.mark.slow
+def test_signer_that_boots_with_a_new_address_stays_a_signer(fleet: ImageFleet) -> None:
+    first, second = fleet.boot("first"), fleet.boot("second")
+    first.run("verdigris init --ttl 1s")
+    token = join_token(first.run(f"{CREATE_TOKEN} --signer"))
+    fleet.publish(first)
+    fleet.run_cloud_init(second, token)
+    await_equal(partial(running_signers, first), ["first", "second"])
+    fleet.take_image(second)
+
+    moved = fleet.boot("second")
+    fleet.run_cloud_init(moved, token)
+
+    await_instances([first, moved])
+    await_equal(partial(running_signers, first), ["first", "second"])
+
+
+@pytest.mark.slow
 def test_copies_of_a_member_join_under_their_own_names_but_not_those_of_a_signer(
     fleet: ImageFleet,
 ) -> None:

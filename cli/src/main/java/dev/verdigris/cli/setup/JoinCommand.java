@@ -12,6 +12,7 @@ import dev.verdigris.pki.Endpoint;
 import dev.verdigris.pki.Enrollment;
 import dev.verdigris.pki.Enrollment.Membership;
 import dev.verdigris.pki.JoinToken;
+import dev.verdigris.pki.PkiConfig;
 import dev.verdigris.pki.PkiException;
 import dev.verdigris.pki.PkiFiles;
 import java.io.IOException;
@@ -130,7 +131,10 @@ public final class JoinCommand implements Callable<Integer> {
       String moved =
           "this host no longer has the address %s of its certificate. Restore that address, or "
               .formatted(Objects.requireNonNull(previous).endpoint().host());
-      if (Files.exists(pki.signer())) {
+      // With an ordinary token, a signer becomes a member. Without a person, that beats staying
+      // down.
+      boolean isUnattended = config.orElseThrow().get(PkiConfig.class).joinTokenFile() != null;
+      if (Files.exists(pki.signer()) && !isUnattended) {
         throw new CommandFailedException(
             moved
                 + "add --force and a signer token of another signer. If this is the only signer,"
@@ -151,8 +155,15 @@ public final class JoinCommand implements Callable<Integer> {
         throw new CommandFailedException(missingToken);
       }
       new ExistingDatabase(setup).checkForJoin(token);
+      boolean wasSigner = Files.exists(pki.signer());
       enrollWithRetries(setup, token, previous, limit);
       setup.recordHost();
+      if (wasSigner && !Files.exists(pki.signer())) {
+        setup.report("This node is no longer a signer, because the token is no signer token.");
+      }
+      if (isCopy && Files.exists(pki.authorityKey())) {
+        setup.report(pki.authorityKey() + " is the CA's key. Delete it, once you have a backup.");
+      }
     }
     boolean hasNewSettings = setup.writeConsulSettings();
     setup.start(!isMember || hasNewSettings, () -> awaitPeer(setup, limit));
@@ -218,6 +229,10 @@ public final class JoinCommand implements Callable<Integer> {
       setup.report("Ignoring the token: " + failure.getMessage());
     }
     setup.confirmMember(node, "add --force to change its name or address");
+    if (token.isPresent() && !Files.exists(pki.signer())) {
+      setup.report(
+          "It has not used the token. To make it a signer, run `verdigris ca add-signer`.");
+    }
   }
 
   private void enrollWithRetries(

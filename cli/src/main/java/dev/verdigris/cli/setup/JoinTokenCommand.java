@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -87,11 +88,17 @@ public final class JoinTokenCommand extends CommandGroup {
       printNotice(AdminHandler.UNCHANGED);
       return;
     }
-    if (!Files.isWritable(file.toAbsolutePath().resolveSibling("."))) {
+    boolean exists = Files.exists(file);
+    if (!Files.isWritable(exists ? file : file.toAbsolutePath().resolveSibling("."))) {
       throw new CommandFailedException(
-          "cannot write " + file + ": its directory is missing or not writable");
+          "cannot write " + file + ": its directory is missing, or permission is denied");
     }
-    CertificateFiles.writeSecret(file, (tokenFor(request) + "\n").getBytes(StandardCharsets.UTF_8));
+    byte[] text = (tokenFor(request) + "\n").getBytes(StandardCharsets.UTF_8);
+    if (exists) { // keeps the owner and the mode, by which the node may read it
+      Files.write(file, text, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.SYNC);
+    } else {
+      CertificateFiles.writeSecret(file, text);
+    }
     printNotice("Saved a new join token in " + file + ".");
     if (saved.isPresent()) {
       printNotice(

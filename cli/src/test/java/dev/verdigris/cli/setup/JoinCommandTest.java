@@ -125,7 +125,10 @@ class JoinCommandTest {
     assertThat(file).hasContent(first);
 
     run("a", "join-token", "revoke", first.strip());
+    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r-----"));
     run("a", create);
+    assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+        .isEqualTo("rw-r-----");
     assertThat(file).content().startsWith("verdigris_join_").isNotEqualTo(first);
     assertThat(execute("a", 0, "join-token", "create", "--save=" + file).err())
         .contains("The previous one stays valid");
@@ -289,7 +292,7 @@ class JoinCommandTest {
     start("b");
 
     assertThat(execute("b", 0, "join", file).err())
-        .contains("already the node b", "Joined the cluster");
+        .contains("already the node b", "has not used the token", "Joined the cluster");
     assertThat(config("b")).hasContent(written);
     assertThat(run("b", "cluster", "members")).contains("\"cluster_id\": 7");
     assertThat(failure("b", "join", "--name", "other")).contains("already joined as the node b");

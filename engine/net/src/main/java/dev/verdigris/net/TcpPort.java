@@ -208,6 +208,7 @@ public final class TcpPort {
       socket.setSoTimeout(0);
       Channel udpSocket = udp.socketAt(socket.getLocalAddress());
       Service other = service;
+      Fallback last = fallback;
       if (first == Tunnel.FIRST_BYTE && acceptsTunnels && udpSocket != null) {
         startTunnel(connection, host, udpSocket);
         return;
@@ -218,7 +219,7 @@ public final class TcpPort {
           unauthenticated.remove(connection); // the service has its own limits
           other.accept(socket, consumed);
           return;
-        } else if (fallback instanceof Fallback last) {
+        } else if (last != null) {
           last.serve(socket, consumed);
         }
       }

@@ -59,14 +59,16 @@ record SignerClient(
                 : "no response from a signer at " + signers.getFirst() + " (unknown host)",
             null);
     var tried = new HashSet<Endpoint>();
-    boolean hasMetUntrusted = false;
+    PkiException untrusted = null;
     for (Endpoint signer : signers) {
       for (Endpoint address : signer.resolve()) {
         if (tried.size() < ADDRESSES_MAX && tried.add(address)) {
           try {
             return new Response(signer, send(address, request));
           } catch (PkiException failure) {
-            hasMetUntrusted |= failure.kind() == Kind.UNTRUSTED;
+            if (untrusted == null && failure.kind() == Kind.UNTRUSTED) {
+              untrusted = failure;
+            }
             if (tried.size() == 1 || failure.kind().compareTo(reported.kind()) > 0) {
               reported = failure;
             }
@@ -74,9 +76,11 @@ record SignerClient(
         }
       }
     }
-    if (hasMetUntrusted && reported.kind() == Kind.UNREACHABLE) {
+    if (untrusted != null && reported.kind() == Kind.UNREACHABLE) {
       throw new PkiException(
-          Kind.UNREACHABLE_OR_UNTRUSTED, String.valueOf(reported.getMessage()), reported);
+          Kind.UNREACHABLE_OR_UNTRUSTED,
+          untrusted.getMessage() + ". Also, " + reported.getMessage(),
+          reported);
     }
     throw reported;
   }

@@ -107,6 +107,15 @@ class SignerTest {
   }
 
   @Test
+  void otherCaIsReportedBesideAnUnreachableSigner() throws Exception {
+    var stopped = new Endpoint("127.0.0.1", ReservedPort.reserve().number());
+
+    assertRejected(
+        new JoinToken(List.of(address(), stopped), "00".repeat(32), "00"),
+        "if the CA was replaced, join with a new token. Also, no response");
+  }
+
+  @Test
   void doesNotMistakeAMemberForTheSigner() throws Exception {
     Credentials member = files.loadNode();
     var own = new Credentials(member.key(), List.of(member.certificate(), pki.trust().current()));
