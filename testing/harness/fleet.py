@@ -88,7 +88,11 @@ class ImageFleet:
                 {name: {"hosts": {h.name: {} for h in group}} for name, group in groups.items()}
             )
         )
+        # By default, the controller polls its workers every millisecond, which occupies a core.
+        settings = self._directory / "ansible.cfg"
+        settings.write_text("[defaults]\ninternal_poll_interval = 0.05\n")
         variables = {
+            "ANSIBLE_CONFIG": str(settings),
             "ANSIBLE_HOME": str(self._directory / "ansible-home"),
             "ANSIBLE_NOCOLOR": "1",
             "ANSIBLE_PIPELINING": "1",

@@ -151,6 +151,10 @@ final class HostOptions {
         && !HostAddresses.isBindable(bound);
   }
 
+  boolean detectsAddress() {
+    return advertise == null;
+  }
+
   /// Returns whether --advertise specifies this address.
   private boolean advertises(Endpoint address) {
     return advertise != null && applicant("node", advertise).endpoint().equals(address);

@@ -263,7 +263,7 @@ public final class JoinCommand implements Callable<Integer> {
 
   private void enroll(HostSetup setup, JoinToken token, @Nullable Applicant previous)
       throws IOException, TlsException, PkiException {
-    Applicant node = applicant(previous, token.signers());
+    Applicant node = applicant(previous, token);
     if (token.signers().equals(List.of(node.endpoint()))) {
       throw new CommandFailedException(
           node.endpoint()
@@ -308,14 +308,19 @@ public final class JoinCommand implements Callable<Integer> {
     }
   }
 
-  private Applicant applicant(@Nullable Applicant previous, List<Endpoint> signers)
-      throws IOException {
+  private Applicant applicant(@Nullable Applicant previous, JoinToken token)
+      throws IOException, PkiException {
+    if (previous != null && !isCopy && !hasMoved) {
+      return host.applicantLike(previous);
+    }
+    List<Endpoint> signers =
+        host.detectsAddress() ? Enrollment.usableAddresses(token) : token.signers();
     if (previous == null) {
       return host.applicant(signers);
-    } else if (isCopy) {
-      return host.applicantForCopy(previous, signers);
     }
-    return hasMoved ? host.applicantAfterMove(previous, signers) : host.applicantLike(previous);
+    return isCopy
+        ? host.applicantForCopy(previous, signers)
+        : host.applicantAfterMove(previous, signers);
   }
 
   private Enrollment.Admission admit(

@@ -538,6 +538,23 @@ class JoinCommandTest {
   }
 
   @Test
+  @Tag("long")
+  void failedRenewalOnRequestIsRetried() throws Exception {
+    String token = setUp("a", "init").strip().replace("verdigris join ", "");
+    start("a");
+    setUp("b", "join", token);
+    stop("a");
+    start("b");
+    Path certificate = directory.resolve("b/data/pki/node.pem");
+    String first = Files.readString(certificate);
+
+    assertThat(failure("b", "node", "renew")).contains("no response");
+    start("a");
+
+    await().until(() -> !Files.readString(certificate).equals(first));
+  }
+
+  @Test
   void newCaKeepsTheOtherSettings() throws Exception {
     setUp("a", "init", "--datacenter", "ams");
     String edited =

@@ -138,6 +138,18 @@ public final class Enrollment {
     return trust.allRoots().stream().anyMatch(isPinned);
   }
 
+  /// Returns the addresses whose route may select a new node's own address. Of several, that is the one
+  /// at which a signer responds, because a dead one may be on another network. Does not use the token.
+  public static List<Endpoint> usableAddresses(JoinToken token) throws PkiException {
+    List<Endpoint> all = token.signers().stream().flatMap(each -> each.resolve().stream()).toList();
+    return all.size() == 1
+        ? all
+        : List.of(
+            SignerClient.of(token)
+                .send(token.signers(), new SignerProtocol.Request.Status())
+                .address());
+  }
+
   /// Checks that this host could accept a signer as its peer. Does not use the token.
   public static void requireResolvableSigner(JoinToken token) throws PkiException {
     Grant status =

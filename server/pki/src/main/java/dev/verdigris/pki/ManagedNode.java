@@ -80,6 +80,9 @@ final class ManagedNode implements AutoCloseable {
   /// Since when another cluster has had the addresses of this unattended node's signers.
   private volatile @Nullable Instant signersReplacedAt;
 
+  /// Whether an operator's renewal has failed, so that the node retries and reports it like its own.
+  private volatile boolean isRenewalPending;
+
   private volatile Credentials own;
   private volatile @Nullable Signer signer;
   private volatile @Nullable SignerServer server;
@@ -398,7 +401,7 @@ final class ManagedNode implements AutoCloseable {
     }
     try {
       boolean needsCertificate =
-          RenewalSchedule.needsRenewal(certificate(), now) || !hasCurrentCertificate();
+          isRenewalPending || RenewalSchedule.needsRenewal(certificate(), now) || !hasCurrentCertificate();
       if (!needsCertificate && !needsIntermediate()) {
         schedule.reset();
         watch.clearFailedRenewal();
@@ -430,8 +433,17 @@ final class ManagedNode implements AutoCloseable {
     }
   }
 
+  void renewOnRequest() throws PkiException, TlsException, ReloadFailedException {
+    try {
+      renew();
+    } catch (PkiException failure) {
+      isRenewalPending = true;
+      throw failure;
+    }
+  }
+
   /// Replaces the key and the certificate. Connections to peers stay open.
-  void renew() throws PkiException, TlsException, ReloadFailedException {
+  private void renew() throws PkiException, TlsException, ReloadFailedException {
     synchronized (renewalLock) {
       own = pki.files().loadNode(); // `verdigris join --force` may have replaced the file
       if (isRevoked()) {
@@ -456,6 +468,7 @@ final class ManagedNode implements AutoCloseable {
       Credentials renewed = new Credentials(keys.getPrivate(), chain);
       CertificateFiles.writeChainAndKey(pki.files().node(), chain, renewed.key());
       own = renewed;
+      isRenewalPending = false;
       node.reloadCertificates();
       sync.request();
       LOG.log(

@@ -66,7 +66,7 @@ record PkiOperations(ManagedNode node, NodePki pki) {
       }
       case PkiRequest.RevokeNode(String nameOrId) -> replies.log(revoke(nameOrId));
       case PkiRequest.Renew _ -> {
-        node.renew();
+        node.renewOnRequest();
         replies.log(
             "the new certificate is valid until " + node.certificate().getNotAfter().toInstant());
       }

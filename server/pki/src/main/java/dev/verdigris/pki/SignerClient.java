@@ -42,7 +42,8 @@ record SignerClient(
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   /// @param signer the one that granted the request
-  record Response(Endpoint signer, Grant grant) {}
+  /// @param address the one of its addresses that has responded
+  record Response(Endpoint signer, Endpoint address, Grant grant) {}
 
   /// Returns a client for a host that is not a node yet.
   static SignerClient of(JoinToken token) {
@@ -64,7 +65,7 @@ record SignerClient(
       for (Endpoint address : signer.resolve()) {
         if (tried.size() < ADDRESSES_MAX && tried.add(address)) {
           try {
-            return new Response(signer, send(address, request));
+            return new Response(signer, address, send(address, request));
           } catch (PkiException failure) {
             if (untrusted == null && failure.kind() == Kind.UNTRUSTED) {
               untrusted = failure;

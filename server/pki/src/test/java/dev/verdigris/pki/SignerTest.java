@@ -116,6 +116,17 @@ class SignerTest {
   }
 
   @Test
+  void onlyAnAddressThatRespondsSelectsTheRouteOfANewHost() throws Exception {
+    var stopped = new Endpoint("127.0.0.1", ReservedPort.reserve().number());
+    JoinToken token = token(1);
+
+    assertThat(
+            Enrollment.usableAddresses(
+                new JoinToken(List.of(stopped, address()), token.pin(), token.secret())))
+        .containsExactly(address());
+  }
+
+  @Test
   void doesNotMistakeAMemberForTheSigner() throws Exception {
     Credentials member = files.loadNode();
     var own = new Credentials(member.key(), List.of(member.certificate(), pki.trust().current()));
