@@ -8,6 +8,7 @@ import dev.verdigris.migration.BesideConsul;
 import dev.verdigris.net.HostAddresses;
 import dev.verdigris.pki.Applicant;
 import dev.verdigris.pki.Endpoint;
+import dev.verdigris.pki.HostIdentity;
 import dev.verdigris.pki.PkiFiles;
 import java.io.IOException;
 import java.net.DatagramSocket;
@@ -131,15 +132,19 @@ final class HostOptions {
   /// Returns whether this host has the files of `node`, but is another host. An operator overrules
   /// that by repeating the node's name in --name.
   boolean isCopy(PkiFiles pki, Applicant node, Config config) throws IOException {
-    boolean hasLostAddress = hasLostAddress(node, config);
     HostIdentity current = HostIdentity.current();
     if (Objects.requireNonNullElse(name, current.hostName()).equalsIgnoreCase(node.name())) {
       return false;
-    } else if (name != null && hasLostAddress) {
+    } else if (name != null && hasLostAddress(node, config)) {
       return true;
     }
+    // This also holds for a node that advertises a DNS name, or an address behind NAT.
+    boolean hasOtherAddress =
+        advertise == null
+            ? !HostAddresses.isBindable(config.gossip().bindAddr().getAddress())
+            : !advertises(node.endpoint());
     return HostIdentity.recordedIn(pki)
-        .filter(recorded -> current.isCopyOf(recorded, hasLostAddress))
+        .filter(recorded -> current.isCopyOf(recorded, hasOtherAddress))
         .isPresent();
   }
 

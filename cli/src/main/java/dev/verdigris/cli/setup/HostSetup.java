@@ -25,6 +25,7 @@ import dev.verdigris.net.tls.CertificateFiles;
 import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.pki.Applicant;
 import dev.verdigris.pki.Endpoint;
+import dev.verdigris.pki.HostIdentity;
 import dev.verdigris.pki.PkiConfig;
 import dev.verdigris.pki.PkiException;
 import dev.verdigris.pki.PkiFiles;

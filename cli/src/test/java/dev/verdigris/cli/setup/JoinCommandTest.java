@@ -555,6 +555,25 @@ class JoinCommandTest {
   }
 
   @Test
+  @Tag("long")
+  void nodeRecordsItsHostSoThatJoinRecognizesACopyBehindNat() throws Exception {
+    String token = setUp("a", "init").strip().replace("verdigris join ", "");
+    start("a");
+    setUp("b", "join", token);
+    Path host = directory.resolve("b/data/pki/host");
+    Files.delete(host); // as after an upgrade
+    start("b");
+    stop("b");
+    assertThat(host).exists();
+    String[] join = {"join", "--no-start", "--advertise=192.0.2.7"};
+    assertThat(failure("b", join)).contains("has already joined as the node b");
+
+    Files.writeString(host, "another-host\n");
+
+    assertThat(failure("b", join)).contains("has the files of the node b, but is another host");
+  }
+
+  @Test
   void newCaKeepsTheOtherSettings() throws Exception {
     setUp("a", "init", "--datacenter", "ams");
     String edited =

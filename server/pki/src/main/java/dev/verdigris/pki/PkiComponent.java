@@ -54,6 +54,7 @@ final class PkiComponent implements Component<PkiConfig> {
     Closeable acquired = DirectoryLock.acquire(files.directory(), ".lock", "pki.directory");
     try {
       adoptClusterId(files);
+      recordHostIfUnknown(files);
       reload(context.latestConfig(PkiConfig.class));
       var node =
           new ManagedNode(
@@ -67,6 +68,17 @@ final class PkiComponent implements Component<PkiConfig> {
       if (lock == null) {
         acquired.close();
       }
+    }
+  }
+
+  /// Releases up to 0.7.0 have recorded no host, and `join` need not run again after an upgrade.
+  private static void recordHostIfUnknown(PkiFiles files) {
+    try {
+      if (!Files.exists(files.host())) {
+        HostIdentity.current().recordIn(files);
+      }
+    } catch (IOException | TlsException _) {
+      // A full disk must not stop the node. The next start tries again.
     }
   }
 

@@ -46,8 +46,8 @@ public record PkiFiles(Path directory) {
     return directory.resolve("cluster-id");
   }
 
-  /// Returns what identifies the host on which `init` or `join` last ran. The node does not read it.
-  public Path host() {
+  /// Returns the [HostIdentity] of the host to which the other files belong.
+  Path host() {
     return directory.resolve("host");
   }
 

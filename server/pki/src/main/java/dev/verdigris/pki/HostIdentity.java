@@ -1,12 +1,10 @@
-package dev.verdigris.cli.setup;
+package dev.verdigris.pki;
 
-import dev.verdigris.access.TokenHash;
 import dev.verdigris.component.config.HostName;
 import dev.verdigris.net.tls.CertificateFiles;
 import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.node.files.TextFile;
 import dev.verdigris.node.files.TextFileException;
-import dev.verdigris.pki.PkiFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -17,17 +15,17 @@ import java.util.Optional;
 /// What tells a host from a copy of its disk. The file has each component on a line.
 ///
 /// @param machine a hash of `/etc/machine-id`, which is confidential; empty if there is none
-record HostIdentity(String hostName, String machine) {
+public record HostIdentity(String hostName, String machine) {
   private static final Path MACHINE_ID = Path.of("/etc/machine-id");
 
-  static HostIdentity current() throws IOException {
+  public static HostIdentity current() throws IOException {
     String id = Files.isReadable(MACHINE_ID) ? Files.readString(MACHINE_ID).strip() : "";
     return new HostIdentity(
-        HostName.local(), id.isEmpty() ? "" : TokenHash.of("verdigris host " + id).hex());
+        HostName.local(), id.isEmpty() ? "" : Digests.sha256(("verdigris host " + id).getBytes(StandardCharsets.UTF_8)));
   }
 
-  /// Returns empty if the file is missing, as after an upgrade, or is unusable.
-  static Optional<HostIdentity> recordedIn(PkiFiles pki) {
+  /// Returns empty if the file is missing or unusable.
+  public static Optional<HostIdentity> recordedIn(PkiFiles pki) {
     try {
       List<String> lines = TextFile.read(pki.host()).strip().lines().map(String::strip).toList();
       return lines.isEmpty()
@@ -39,7 +37,7 @@ record HostIdentity(String hostName, String machine) {
   }
 
   /// Returns whether the file had to be written.
-  boolean recordIn(PkiFiles pki) throws TlsException {
+  public boolean recordIn(PkiFiles pki) throws TlsException {
     if (recordedIn(pki).filter(this::equals).isPresent()) {
       return false;
     }
@@ -50,9 +48,9 @@ record HostIdentity(String hostName, String machine) {
 
   /// Returns whether this is another host than `recorded`. A host can be renamed, and it can get
   /// another address or machine ID, so it takes a new name and one of the others.
-  boolean isCopyOf(HostIdentity recorded, boolean hasLostAddress) {
+  public boolean isCopyOf(HostIdentity recorded, boolean hasOtherAddress) {
     boolean isOtherMachine =
         !machine.isEmpty() && !recorded.machine.isEmpty() && !machine.equals(recorded.machine);
-    return !hostName.equalsIgnoreCase(recorded.hostName) && (hasLostAddress || isOtherMachine);
+    return !hostName.equalsIgnoreCase(recorded.hostName) && (hasOtherAddress || isOtherMachine);
   }
 }
