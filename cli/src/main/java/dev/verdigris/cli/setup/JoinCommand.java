@@ -145,8 +145,11 @@ public final class JoinCommand implements Callable<Integer> {
       }
       missingToken = moved + missingToken;
     }
-    boolean isMember =
-        membership == Membership.VALID && config.isPresent() && !force && !hasMoved && !isCopy;
+    // A signer renews its own certificate when it starts, and there may be no other one to ask.
+    boolean needsNoCertificate =
+        membership == Membership.VALID
+            || (membership == Membership.EXPIRED && Files.exists(pki.signer()));
+    boolean isMember = needsNoCertificate && config.isPresent() && !force && !hasMoved && !isCopy;
     if (isMember) {
       confirmMembership(setup, pki, Objects.requireNonNull(previous));
     } else {

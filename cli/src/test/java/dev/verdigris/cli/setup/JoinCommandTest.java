@@ -574,6 +574,25 @@ class JoinCommandTest {
   }
 
   @Test
+  void signerWithAnExpiredCertificateNeedsNoOtherSignerToJoin() throws Exception {
+    String token = setUp("a", "init").strip().replace("verdigris join ", "");
+    Path pki = directory.resolve("a/data/pki");
+    Credentials own = Credentials.load(pki.resolve("node.pem"), pki.resolve("node.pem"));
+    X509Certificate expired =
+        CertificateAuthority.load(pki.resolve("ca.pem"), pki.resolve("ca.key"))
+            .issuingFor(Duration.ofDays(7))
+            .certifyNode(
+                NodeSubject.of(own.certificate()).orElseThrow(),
+                CertificateNames.of(own.certificate()),
+                own.certificate().getPublicKey(),
+                Instant.now().minus(Duration.ofDays(8)));
+    CertificateFiles.writeCertificateAndKey(pki.resolve("node.pem"), expired, own.key());
+
+    assertThat(execute("a", 0, "join", "--no-start", "--timeout=1s", token).err())
+        .contains("already the node a");
+  }
+
+  @Test
   void newCaKeepsTheOtherSettings() throws Exception {
     setUp("a", "init", "--datacenter", "ams");
     String edited =

@@ -21,7 +21,10 @@ public record HostIdentity(String hostName, String machine) {
   public static HostIdentity current() throws IOException {
     String id = Files.isReadable(MACHINE_ID) ? Files.readString(MACHINE_ID).strip() : "";
     return new HostIdentity(
-        HostName.local(), id.isEmpty() ? "" : Digests.sha256(("verdigris host " + id).getBytes(StandardCharsets.UTF_8)));
+        HostName.local(),
+        id.isEmpty()
+            ? ""
+            : Digests.sha256(("verdigris host " + id).getBytes(StandardCharsets.UTF_8)));
   }
 
   /// Returns empty if the file is missing or unusable.

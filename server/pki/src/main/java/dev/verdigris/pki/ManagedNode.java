@@ -401,7 +401,9 @@ final class ManagedNode implements AutoCloseable {
     }
     try {
       boolean needsCertificate =
-          isRenewalPending || RenewalSchedule.needsRenewal(certificate(), now) || !hasCurrentCertificate();
+          isRenewalPending
+              || RenewalSchedule.needsRenewal(certificate(), now)
+              || !hasCurrentCertificate();
       if (!needsCertificate && !needsIntermediate()) {
         schedule.reset();
         watch.clearFailedRenewal();
