@@ -149,7 +149,8 @@ public final class Intake {
         syncedFirst.removeFirst();
       }
     }
-    if (!isNew(changeset)) {
+    // A pushed copy in the queue does not suffice. The session must not end before this is applied.
+    if (versions.get(changeset.actor()).contains(changeset)) {
       duplicates++;
       return false;
     }

@@ -118,6 +118,17 @@ class IntakeTest {
   }
 
   @Test
+  void sessionStaysPendingWhileAPushedCopyOfItsChangesetIsBeingApplied() {
+    Intake intake = intake(100, 100);
+    push(intake, completeVersion(A, 1));
+    flush(intake);
+
+    intake.offerSynced(SESSION, completeVersion(A, 1));
+
+    assertThat(intake.hasPendingFrom(SESSION)).isTrue();
+  }
+
+  @Test
   void localVersionsFromPeersAreIgnored() {
     Intake intake = intake(100, 100);
     assertThat(push(intake, completeVersion(SELF, 1))).isEqualTo(PushResult.DUPLICATE);
