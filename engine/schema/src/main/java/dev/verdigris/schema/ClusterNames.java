@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -28,13 +29,14 @@ final class ClusterNames {
   /// @param renames the latest names of the table and its columns
   /// @param pastNames the names that renames have given them, oldest first. Release 0.7.0 keeps none
   /// @param retired the table or columns that were dropped for good
-  /// @param removals the elements that a client has dropped by name
+  /// @param removals how often clients have dropped an element by name, by the copy of the rebuild
+  ///     that preceded that. Only an index can be dropped more than once
   record Rows(
       Map<SchemaElement.Id, Row> elements,
       Map<SchemaElement.Id, String> renames,
       Map<SchemaElement.Id, List<String>> pastNames,
       Set<SchemaElement.Id> retired,
-      Map<SchemaElement.Id, Removal> removals) {
+      Map<SchemaElement.Id, Map<String, Long>> removals) {
     Rows() {
       this(
           new LinkedHashMap<>(),
@@ -55,10 +57,12 @@ final class ClusterNames {
       return names;
     }
 
-    /// Returns how often clients have dropped an element after a number of rebuilds.
-    long removalsAfter(SchemaElement.Id id, long rebuilds) {
-      Removal removal = removals.get(id);
-      return removal == null || removal.rebuilds() < rebuilds ? 0 : removal.count();
+    /// Returns how often clients have dropped an element after any of some rebuilds.
+    long removalsAfter(SchemaElement.Id id, Predicate<String> isCopy) {
+      return removals.getOrDefault(id, Map.of()).entrySet().stream()
+          .filter(entry -> isCopy.test(entry.getKey()))
+          .mapToLong(Map.Entry::getValue)
+          .sum();
     }
 
     /// Returns the definition that is in effect. Retirement overrides concurrent definitions.
@@ -126,12 +130,6 @@ final class ClusterNames {
       return ids;
     }
   }
-
-  /// A client's latest drop of an element.
-  ///
-  /// @param rebuilds the number of rebuilds that the table had had in place by then
-  /// @param count the number of such drops since the last of them. Only an index can have several
-  record Removal(long rebuilds, long count) {}
 
   /// An element as it is stored.
   ///

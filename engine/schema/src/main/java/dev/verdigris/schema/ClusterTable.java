@@ -63,9 +63,9 @@ final class ClusterTable {
   /// Appended to an element's kind in the row that retires it.
   static final String RETIRED = " DROPPED";
 
-  /// Appended to an element's kind in the row that says when a client has dropped that very element,
-  /// and not its table; see [ClusterNames.Removal].
-  private static final String REMOVED = " REMOVED";
+  /// Appended to an element's kind, with the copy of the table's last rebuild, in the row that counts
+  /// how often a client has dropped that very element since, and not its table.
+  private static final String REMOVED_AFTER = " REMOVED AFTER ";
 
   /// Appended to an element's kind, with the identity of an element that had its name before, in the
   /// row that restates the drop of that element.
@@ -195,10 +195,15 @@ final class ClusterTable {
         table.renames().compute(id, (_, _) -> definition);
         table.pastNames().put(id, split(past));
       }
-      case REMOVED ->
-          table.removals().put(id, new ClusterNames.Removal(row.columnLong(3), row.columnLong(4)));
       case RETIRED -> table.retired().add(id);
-      default -> {} // a restatement, or written by another version
+      default -> { // Others are restatements, or written by another version.
+        if (attribute.startsWith(REMOVED_AFTER)) {
+          table
+              .removals()
+              .computeIfAbsent(id, _ -> new TreeMap<>())
+              .put(attribute.substring(REMOVED_AFTER.length()), row.columnLong(4));
+        }
+      }
     }
   }
 
@@ -311,28 +316,20 @@ final class ClusterTable {
     }
   }
 
-  /// Records that a client has dropped an element.
-  void markRemoved(String identity, SchemaElement.Id id, ClusterNames.Removal removal) {
-    sql.get(
-            "INSERT INTO "
-                + NAME
-                + "(tbl, kind, name, position, definition) VALUES (?1, ?2, ?3, ?4, ?5) "
-                + "ON CONFLICT DO UPDATE SET position = ?4, definition = ?5")
-        .bindText(1, identity)
-        .bindText(2, id.kind() + REMOVED)
-        .bindText(3, id.name())
-        .bindLong(4, removal.rebuilds())
-        .bindLong(5, removal.count())
-        .run();
+  /// Records how often a client has dropped an element since the rebuild with this copy.
+  void markRemoved(String identity, SchemaElement.Id id, String copy, long count) {
+    writeAttribute(identity, id, REMOVED_AFTER + copy, Long.toString(count));
   }
 
   /// Records the values of an heir's table or column that a client's drop of its counterpart had not seen.
-  void recordDroppedWrites(Split split, SchemaElement.Id removed, SchemaElement.Id ofHeir) {
-    List<SqlValue> key =
-        Stream.of(split.dropped(), removed.kind() + REMOVED, removed.name())
-            .<SqlValue>map(SqlValue::of)
-            .toList();
-    recordDrop(new RowKey(NAME, PackedKey.pack(key)), split.heir(), ofHeir, _ -> false);
+  void recordDroppedWrites(
+      Split split, SchemaElement.Id removed, SchemaElement.Id ofHeir, ClusterNames naming) {
+    naming.rows(split.dropped()).removals().getOrDefault(removed, Map.of()).keySet().stream()
+        .filter(split::isBaseOrLater)
+        .findFirst()
+        .map(copy -> Stream.of(split.dropped(), removed.kind() + REMOVED_AFTER + copy, removed.name()))
+        .map(key -> new RowKey(NAME, PackedKey.pack(key.<SqlValue>map(SqlValue::of).toList())))
+        .ifPresent(drop -> recordDrop(drop, split.heir(), ofHeir, _ -> false));
   }
 
   /// Returns the identity of another table that has the name which a table had before its latest rename.

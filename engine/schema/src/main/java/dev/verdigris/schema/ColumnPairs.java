@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
+import java.util.function.ToLongBiFunction;
 
 /// Finds the heir's identity of each column of a [split table][Split]. A column of the heir may have
 /// been dropped since.
@@ -41,8 +42,8 @@ final class ColumnPairs {
 
   /// Pairs the columns that had one name after the rebuild, and those that were added under one name since.
   private void pairByBase(Split.Base base) {
-    List<String> sources = columnsSince(base.ofDropped(), from);
-    List<String> targets = columnsSince(base.ofHeir(), to);
+    List<String> sources = columnsSince(base.ofDropped(), from, split::removalsFromDropped);
+    List<String> targets = columnsSince(base.ofHeir(), to, split::removalsFromHeir);
     pair(
         sources,
         targets,
@@ -53,14 +54,14 @@ final class ColumnPairs {
   }
 
   /// Returns the columns that a table had after a rebuild, followed by those that it has got since.
-  private static List<String> columnsSince(Copy rebuild, ClusterNames.Rows table) {
+  private List<String> columnsSince(Copy rebuild, ClusterNames.Rows table, ToLongBiFunction<SchemaElement.Id, ClusterNames> removals) {
     return table.columnsOldestFirst().stream()
         .filter(
             column ->
                 rebuild.has(column)
-                    || rebuild.number() == 0
+                    || rebuild.isTableItself()
                     || !table.retired().contains(SchemaElement.Id.column(column))
-                    || table.removalsAfter(SchemaElement.Id.column(column), rebuild.number()) > 0)
+                    || removals.applyAsLong(SchemaElement.Id.column(column), naming) > 0)
         .sorted(Comparator.comparing(column -> !rebuild.has(column)))
         .toList();
   }

@@ -170,7 +170,11 @@ final class DdlExecutor {
     schemaTable.erase(elements.identity(copy));
     String identity = elements.identity(table);
     lineageTable.linkCopy(
-        identity, elements.identity(copy), elements.naming().columns(identity).liveIdentities());
+        identity,
+        new TableLineage.Copy(
+            elements.identity(copy),
+            lineageTable.read(elements).lastCopy(identity),
+            elements.naming().columns(identity).liveIdentities()));
     if (takesName) {
       lineageTable.restateCopy(identity, elements.identity(copy));
     }

@@ -71,7 +71,11 @@ final class DefinitionTransfer {
       }
     }
     if (split.isDroppedAhead()) {
-      split.laterRebuilds().forEach(this::transferRebuild);
+      String previous = split.heirsBase();
+      for (TableLineage.Copy rebuild : split.laterRebuilds()) {
+        transferRebuild(rebuild, previous);
+        previous = rebuild.identity();
+      }
     }
     return hasWritten;
   }
@@ -114,7 +118,7 @@ final class DefinitionTransfer {
     }
     Id target = Id.column(identity);
     if (isRemoved(source) || isOmittedByRebuild(source.name(), target)) {
-      schemaTable.recordDroppedWrites(split, source, target);
+      schemaTable.recordDroppedWrites(split, source, target, naming);
       schemaTable.drop(translate(row.element()), elements);
       markRemoved(target, 1);
     } else {
@@ -164,8 +168,7 @@ final class DefinitionTransfer {
   }
 
   private void markRemoved(Id id, long count) {
-    long rebuilds = split.heirsBaseNumber();
-    schemaTable.markRemoved(split.heir(), id, new ClusterNames.Removal(rebuilds, count));
+    schemaTable.markRemoved(split.heir(), id, split.heirsBase(), count);
     hasWritten = true;
   }
 
@@ -215,11 +218,11 @@ final class DefinitionTransfer {
   }
 
   /// Records that the heir has the result of a rebuild, so that later DDL on it is not undone.
-  private void transferRebuild(TableLineage.Copy rebuild) {
+  private void transferRebuild(TableLineage.Copy rebuild, String previous) {
     var ofHeir = new TreeMap<>(rebuild.columns());
     ofHeir.values().retainAll(columns.keySet());
     ofHeir.replaceAll((_, column) -> Objects.requireNonNull(columns.get(column)));
-    lineageTable.linkCopy(split.heir(), rebuild.identity(), ofHeir);
+    lineageTable.linkCopy(split.heir(), new TableLineage.Copy(rebuild.identity(), previous, ofHeir));
     hasWritten = true;
   }
 

@@ -39,45 +39,32 @@ final class LineageTable {
 
   /// Declares that the copy of a rebuild in place stands for the same table.
   ///
-  /// @param columns the identities of the table's columns after the rebuild, by name
-  void linkCopy(String identity, String copy, Map<String, String> columns) {
-    String query = "SELECT ifnull(max(position), 0) FROM " + NAME + " WHERE tbl = ?1 AND name = ?2";
-    long last = sql.query(query, identity, COPIED_TO).one(row -> row.columnLong(0));
-    link(identity, COPIED_TO, copy);
-    sql.get(
-            "UPDATE "
-                + NAME
-                + " SET position = ?4, past = ?5 WHERE tbl = ?1 AND kind = ?2 AND name = ?3")
+  /// The row lists the previous copy, and then the name and the identity of each column.
+  void linkCopy(String identity, TableLineage.Copy copy) {
+    var parts = new ArrayList<>(List.of(Objects.requireNonNull(copy.previous())));
+    new TreeMap<>(copy.columns()).forEach((name, column) -> parts.addAll(List.of(name, column)));
+    link(identity, COPIED_TO, copy.identity());
+    sql.get("UPDATE " + NAME + " SET past = ?4 WHERE tbl = ?1 AND kind = ?2 AND name = ?3")
         .bindText(1, identity)
-        .bindText(2, Kind.TABLE + AFTER_RENAME + copy)
+        .bindText(2, Kind.TABLE + AFTER_RENAME + copy.identity())
         .bindText(3, COPIED_TO)
-        .bindLong(4, last + 1)
-        .bindText(5, encode(columns))
+        .bindText(4, String.join(SEPARATOR, parts))
         .run();
   }
 
-  private static String encode(Map<String, String> columns) {
-    return new TreeMap<>(columns)
-        .entrySet().stream()
-            .map(column -> column.getKey() + SEPARATOR + column.getValue())
-            .collect(Collectors.joining(SEPARATOR));
-  }
-
-  private static Map<String, String> decode(@Nullable String text) {
+  private static TableLineage.Copy readCopy(String copy, List<String> parts) {
     var columns = new TreeMap<String, String>();
-    List<String> parts = ClusterTable.split(text);
-    for (int i = 0; i + 1 < parts.size(); i += 2) {
+    for (int i = 1; i + 1 < parts.size(); i += 2) {
       columns.put(parts.get(i), parts.get(i + 1));
     }
-    return columns;
+    return new TableLineage.Copy(copy, parts.getFirst(), columns);
   }
 
   /// Records that a client has dropped an element, and not only the table that it belongs to.
   void recordRemoval(SchemaElement row, ClusterElements elements) {
-    String table = row.table();
-    long rebuilds = read(elements).completedRebuilds(table);
-    long count = elements.naming().rows(table).removalsAfter(row.id(), rebuilds) + 1;
-    schemaTable.markRemoved(table, row.id(), new ClusterNames.Removal(rebuilds, count));
+    String copy = read(elements).lastCompletedCopy(row.table());
+    long earlier = elements.naming().rows(row.table()).removalsAfter(row.id(), copy::equals);
+    schemaTable.markRemoved(row.table(), row.id(), copy, earlier + 1);
   }
 
   /// Records that a table has taken the name under which its copy was created.
@@ -124,9 +111,9 @@ final class LineageTable {
     var drops = new TreeMap<String, String>();
     Statement rows =
         sql.get(
-            "SELECT tbl, kind, name, definition, position, past FROM "
+            "SELECT tbl, kind, name, definition, past FROM "
                 + NAME
-                + " WHERE kind GLOB 'TABLE *' ORDER BY position, tbl, kind");
+                + " WHERE kind GLOB 'TABLE *' ORDER BY tbl, kind");
     while (rows.step()) {
       String table = rows.requireText(0);
       String attribute = rows.requireText(1).substring(Kind.TABLE.name().length());
@@ -145,10 +132,11 @@ final class LineageTable {
               default -> TableLineage.Kind.AFTER_RENAME;
             };
         relations.add(new TableLineage.Relation(table, kind, other, text));
-        if (kind == TableLineage.Kind.COPIED_TO) {
+        List<String> parts = ClusterTable.split(rows.columnText(4));
+        if (kind == TableLineage.Kind.COPIED_TO && !parts.isEmpty()) {
           copies
               .computeIfAbsent(table, _ -> new ArrayList<>())
-              .add(new TableLineage.Copy(other, rows.columnLong(4), decode(rows.columnText(5))));
+              .add(readCopy(other, parts));
         }
       }
     }

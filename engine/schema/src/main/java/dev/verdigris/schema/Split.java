@@ -30,7 +30,7 @@ record Split(
   /// Returns whether the live identity is the original of the dropped one. It is then no heir,
   /// because the node that has used the copy has dropped it.
   boolean isReversed() {
-    return base != null && base.ofDropped().number() == 0 && base.ofHeir().number() > 0;
+    return base != null && base.ofDropped().isTableItself() && !base.ofHeir().isTableItself();
   }
 
   boolean isHeirAhead() {
@@ -42,17 +42,31 @@ record Split(
     return !isHeirAhead() && !laterRebuilds.isEmpty();
   }
 
+  /// Tests the copy of one of the dropped identity's rebuilds.
+  boolean isBaseOrLater(String copy) {
+    return base == null
+        || copy.equals(base.ofDropped().identity())
+        || laterRebuilds.stream().map(Copy::identity).anyMatch(copy::equals);
+  }
+
   /// Returns how often clients have dropped an element of the dropped identity after the base.
   long removalsFromDropped(SchemaElement.Id id, ClusterNames naming) {
-    return naming.rows(dropped).removalsAfter(id, base == null ? 0 : base.ofDropped().number());
+    return naming.rows(dropped).removalsAfter(id, this::isBaseOrLater);
   }
 
   long removalsFromHeir(SchemaElement.Id id, ClusterNames naming) {
-    return naming.rows(heir).removalsAfter(id, heirsBaseNumber());
+    return naming
+        .rows(heir)
+        .removalsAfter(
+            id,
+            copy ->
+                copy.equals(heirsBase())
+                    || heirsRebuilds.stream().map(Copy::identity).anyMatch(copy::equals));
   }
 
-  long heirsBaseNumber() {
-    return base == null ? 0 : base.ofHeir().number();
+  /// Returns the copy of the base, as the heir has recorded it.
+  String heirsBase() {
+    return base == null ? heir : base.ofHeir().identity();
   }
 
   /// Returns whether a client has dropped or replaced the table in a migration after the base. If

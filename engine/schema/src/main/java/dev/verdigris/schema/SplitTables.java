@@ -60,7 +60,7 @@ final class SplitTables {
     }
     List<Split> obsolete = lineage.obsoleteHeirs();
     for (Split split : obsolete) {
-      schemaTable.recordDroppedWrites(split, SchemaElement.Id.TABLE, SchemaElement.Id.TABLE);
+      schemaTable.recordDroppedWrites(split, SchemaElement.Id.TABLE, SchemaElement.Id.TABLE, elements.naming());
       drop(split.heir(), elements);
     }
     if (!obsolete.isEmpty()) {

@@ -1,14 +1,20 @@
 package dev.verdigris.schema;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.verdigris.crr.tables.Identities;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -39,9 +45,14 @@ final class TableLineage {
   /// The record of a rebuild in place.
   ///
   /// @param identity the identity that the table has wherever that rebuild has replaced it
-  /// @param number counts the table's rebuilds from 1. A table is its own copy with the number 0
+  /// @param previous the copy of the rebuild before, as far as its node knew. A table counts as its own
+  ///     first copy, which has none
   /// @param columns the identities of the table's columns after the rebuild, by name
-  record Copy(String identity, long number, Map<String, String> columns) {
+  record Copy(String identity, @Nullable String previous, Map<String, String> columns) {
+    boolean isTableItself() {
+      return previous == null;
+    }
+
     boolean has(String column) {
       return columns.containsValue(column);
     }
@@ -65,7 +76,7 @@ final class TableLineage {
   private final Namespace tables;
   private final List<Relation> relations;
 
-  /// The rebuilds in place of each identity, oldest first.
+  /// The rebuilds in place of each identity.
   private final Map<String, List<Copy>> copies;
 
   /// The marks of the drops that have arrived themselves, with their deletions, and not only as restatements.
@@ -98,24 +109,48 @@ final class TableLineage {
     return drops.containsValue(UNMARKED);
   }
 
-  /// Returns the number of rebuilds that a table has had in place. It does not count one whose copy is
-  /// live on this node, because a client may be about to complete that by dropping the table.
-  long completedRebuilds(String identity) {
-    List<Copy> all = copiesOf(identity);
-    return all.stream()
-        .skip(1)
-        .filter(copy -> tables.isLive(copy.identity()))
-        .map(copy -> copy.number() - 1)
-        .findFirst()
-        .orElse(all.getLast().number());
+  /// Returns the copy of a table's last rebuild in place, or the table itself if it has had none.
+  String lastCopy(String identity) {
+    return history(identity).getLast().identity();
   }
 
-  /// Returns a table itself, and the copies of its rebuilds in place.
-  private List<Copy> copiesOf(String identity) {
-    return Stream.concat(
-            Stream.of(new Copy(identity, 0, Map.of())),
-            copies.getOrDefault(identity, List.of()).stream())
-        .toList();
+  /// Like [#lastCopy], but stops at a copy that is live on this node, because a client may be about to
+  /// complete that rebuild by dropping the table.
+  String lastCompletedCopy(String identity) {
+    return history(identity).stream()
+        .takeWhile(copy -> copy.isTableItself() || !tables.isLive(copy.identity()))
+        .toList()
+        .getLast()
+        .identity();
+  }
+
+  /// Returns the table itself, followed by its rebuilds.
+  private List<Copy> history(String identity) {
+    var itself = new Copy(identity, null, Map.of());
+    return Stream.concat(Stream.of(itself), rebuildsAfter(identity, identity).stream()).toList();
+  }
+
+  /// Follows a table's rebuilds from one of its copies, up to the first whose record has not arrived.
+  /// The records fork if a node has replayed a rebuild for which release 0.7.0 had written none.
+  private List<Copy> rebuildsAfter(String identity, String copy) {
+    var remaining = new ArrayList<>(copies.getOrDefault(identity, List.of()));
+    remaining.sort(Comparator.comparing(each -> UNMARKED.equals(drops.get(each.identity()))));
+    var chain = new ArrayList<Copy>();
+    for (String last = copy; ; last = chain.getLast().identity()) {
+      int next = remaining.stream().map(Copy::previous).toList().indexOf(last);
+      if (next < 0) {
+        return chain;
+      }
+      chain.add(remaining.remove(next));
+    }
+  }
+
+  /// Returns the table itself and all its recorded rebuilds, by their copies.
+  private Map<String, Copy> recordsOf(String identity) {
+    var records = new TreeMap<String, Copy>();
+    records.put(identity, new Copy(identity, null, Map.of()));
+    copies.getOrDefault(identity, List.of()).forEach(copy -> records.put(copy.identity(), copy));
+    return records;
   }
 
   /// Compares each dropped identity with the live one that stands for the same table.
@@ -151,30 +186,38 @@ final class TableLineage {
   }
 
   private Split compare(String dropped, String heir) {
-    List<Copy> ofDropped = copiesOf(dropped);
-    List<Copy> ofHeir = copiesOf(heir);
-    for (int i = ofDropped.size() - 1; i >= 0; i--) {
-      int j = ofHeir.stream().map(Copy::identity).toList().indexOf(ofDropped.get(i).identity());
-      if (j >= 0) {
-        return new Split(
-            dropped,
-            heir,
-            new Split.Base(ofDropped.get(i), ofHeir.get(j)),
-            ofDropped.subList(i + 1, ofDropped.size()),
-            ofHeir.subList(j + 1, ofHeir.size()));
-      }
+    Map<String, Copy> ofDropped = recordsOf(dropped);
+    Map<String, Copy> ofHeir = recordsOf(heir);
+    Set<String> shared = new TreeSet<>(ofDropped.keySet());
+    shared.retainAll(ofHeir.keySet());
+    Set<String> followed =
+        Stream.concat(ofDropped.values().stream(), ofHeir.values().stream())
+            .filter(copy -> shared.contains(copy.identity()))
+            .flatMap(copy -> Stream.ofNullable(copy.previous()))
+            .collect(Collectors.toSet());
+    String base =
+        shared.stream()
+            .filter(copy -> !followed.contains(copy))
+            .min(Comparator.comparing(copy -> UNMARKED.equals(drops.get(copy))))
+            .orElse(null);
+    if (base != null) {
+      return new Split(
+          dropped,
+          heir,
+          new Split.Base(requireNonNull(ofDropped.get(base)), requireNonNull(ofHeir.get(base))),
+          rebuildsAfter(dropped, base),
+          rebuildsAfter(heir, base));
     }
     if (!isCreatedAsHeir(heir)) {
-      return new Split(dropped, heir, null, List.of(), ofHeir); // the heir descends from a copy
+      return new Split(dropped, heir, null, List.of(), history(heir)); // it descends from a copy
     }
     // The heir was created with the result of the rebuilds that release 0.7.0 has run.
     List<Copy> later =
-        ofDropped.stream()
-            .skip(1)
+        rebuildsAfter(dropped, dropped).stream()
             .filter(copy -> !UNMARKED.equals(drops.get(copy.identity())))
             .filter(copy -> !isHeirOf(heir, copy.identity()))
             .toList();
-    return new Split(dropped, heir, null, later, ofHeir.subList(1, ofHeir.size()));
+    return new Split(dropped, heir, null, later, rebuildsAfter(heir, heir));
   }
 
   /// Returns the identities that rebuilds have given a table, directly or one after the other.
