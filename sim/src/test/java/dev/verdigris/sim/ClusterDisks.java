@@ -125,6 +125,11 @@ public final class ClusterDisks {
           };
       new TableRecovery(target, new TableRecovery.Request(table, null, /* isDryRun= */ false))
           .run(source.path(), scratch.path());
+    } catch (IllegalArgumentException rejected) {
+      if (!String.valueOf(rejected.getMessage()).contains("poisoned")) {
+        throw rejected; // Only an injected failure may reject a row.
+      }
+      return new Endpoint.Response(rejected.getMessage(), null, List.of(), true);
     }
     return responses.getFirst();
   }

@@ -168,6 +168,11 @@ final class ClusterNames {
         table.retired().contains(id));
   }
 
+  /// Returns the tables that any row mentions, even if their definitions have not arrived.
+  Set<String> tableIdentities() {
+    return rows.keySet();
+  }
+
   Namespace tables() {
     return tables;
   }

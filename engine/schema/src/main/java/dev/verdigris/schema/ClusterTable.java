@@ -10,9 +10,11 @@ import dev.verdigris.crr.tables.RowKey;
 import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.SqlValue;
+import dev.verdigris.sql.Name;
 import dev.verdigris.sqlite.Statement;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -222,28 +224,36 @@ final class ClusterTable {
   /// `elements` gets a new identity.
   void put(SchemaElement element, ClusterElements elements) {
     SchemaElement row = elements.naming().toIdentities(element);
-    write(row, elements);
-    if (row.kind() != SchemaElement.Kind.INDEX
-        && elements.naming().rows(row.table()).definition(row.id()) == null) {
-      String name = row.kind() == SchemaElement.Kind.TABLE ? element.table() : element.name();
-      requireKnownHistory(row, name, elements);
-      restateFormerHolders(row.table(), row.id(), name, elements);
+    if (row.kind() == SchemaElement.Kind.INDEX
+        || elements.naming().rows(row.table()).definition(row.id()) != null) {
+      write(row, elements);
+      return;
     }
+    String name = row.kind() == SchemaElement.Kind.TABLE ? element.table() : element.name();
+    requireKnownHistory(row, name, elements);
+    write(row, elements);
+    restateFormerHolders(row.table(), row.id(), name, elements);
   }
 
   /// Rejects a new table or column if this node has received only a part of the DDL on the last one of
   /// that name. The client may be replaying that DDL, and would get another identity than the cluster has.
   private void requireKnownHistory(SchemaElement row, String name, ClusterElements elements) {
     boolean isTable = row.kind() == SchemaElement.Kind.TABLE;
-    Namespace names = isTable ? elements.naming().tables() : elements.naming().columns(row.table());
-    String preceding = names.precedingIdentity(name);
-    if (preceding == null) {
-      return;
-    }
-    boolean isKnown =
+    Stream<String> identities =
         isTable
-            ? isComplete(preceding, SchemaElement.Id.TABLE, elements) || isErasedCopy(preceding)
-            : isComplete(row.table(), SchemaElement.Id.column(preceding), elements);
+            ? elements.naming().tableIdentities().stream()
+            : elements.naming().rows(row.table()).columnsOldestFirst().stream();
+    boolean isKnown =
+        identities
+            .filter(identity -> Name.of(name).is(Identities.initialName(identity)))
+            .filter(identity -> !isTable || !isErasedCopy(identity))
+            .max(Comparator.comparingInt(String::length).thenComparing(Comparator.naturalOrder()))
+            .map(
+                last ->
+                    isTable
+                        ? isComplete(last, SchemaElement.Id.TABLE, elements)
+                        : isComplete(row.table(), SchemaElement.Id.column(last), elements))
+            .orElse(true);
     if (!isKnown) {
       throw new SchemaException(
           SchemaException.Code.DEFINED_TWICE,
@@ -288,16 +298,21 @@ final class ClusterTable {
     boolean isTable = id.kind() == SchemaElement.Kind.TABLE;
     Namespace names =
         isTable ? elements.naming().tables() : elements.naming().columns(tableIdentity);
-    names.formerHolders(name).stream()
-        .filter(holder -> !holder.identity().equals(isTable ? tableIdentity : id.name()))
-        .limit(FORMER_HOLDERS_MAX)
-        .forEach(
-            holder ->
-                writeAttribute(
-                    tableIdentity,
-                    id,
-                    (holder.isRetired() ? AFTER_DROP : AFTER_RENAME) + holder.identity(),
-                    holder.requestedName()));
+    List<Namespace.Entry> holders =
+        names.formerHolders(name).stream()
+            .filter(holder -> !holder.identity().equals(isTable ? tableIdentity : id.name()))
+            .limit(FORMER_HOLDERS_MAX)
+            .toList();
+    for (Namespace.Entry holder : holders) {
+      writeAttribute(tableIdentity, id, restatementOf(holder), holder.requestedName());
+    }
+    if (isTable && !holders.isEmpty()) {
+      new LineageTable(engine, this).recordPredecessor(tableIdentity, holders, elements);
+    }
+  }
+
+  static String restatementOf(Namespace.Entry holder) {
+    return (holder.isRetired() ? AFTER_DROP : AFTER_RENAME) + holder.identity();
   }
 
   /// Drops an element. Unless identities are being reused, a table or column is also retired, so
@@ -309,7 +324,9 @@ final class ClusterTable {
     if (row.kind() != SchemaElement.Kind.INDEX) {
       String mark =
           row.kind() == SchemaElement.Kind.TABLE
-              ? TableLineage.markOfDrop(successorOf(row.table(), elements))
+              ? TableLineage.markOfDrop(
+                  elements.naming().rows(row.table()).renames().containsKey(row.id()),
+                  successorOf(row.table(), elements))
               : "";
       writeAttribute(row.table(), row.id(), RETIRED, mark);
       tablesWithIdentity(row.table()).forEach(engine.replacedWrites()::addTable);
@@ -327,7 +344,9 @@ final class ClusterTable {
     naming.rows(split.dropped()).removals().getOrDefault(removed, Map.of()).keySet().stream()
         .filter(split::isBaseOrLater)
         .findFirst()
-        .map(copy -> Stream.of(split.dropped(), removed.kind() + REMOVED_AFTER + copy, removed.name()))
+        .map(
+            copy ->
+                Stream.of(split.dropped(), removed.kind() + REMOVED_AFTER + copy, removed.name()))
         .map(key -> new RowKey(NAME, PackedKey.pack(key.<SqlValue>map(SqlValue::of).toList())))
         .ifPresent(drop -> recordDrop(drop, split.heir(), ofHeir, _ -> false));
   }

@@ -54,7 +54,10 @@ final class ColumnPairs {
   }
 
   /// Returns the columns that a table had after a rebuild, followed by those that it has got since.
-  private List<String> columnsSince(Copy rebuild, ClusterNames.Rows table, ToLongBiFunction<SchemaElement.Id, ClusterNames> removals) {
+  private List<String> columnsSince(
+      Copy rebuild,
+      ClusterNames.Rows table,
+      ToLongBiFunction<SchemaElement.Id, ClusterNames> removals) {
     return table.columnsOldestFirst().stream()
         .filter(
             column ->

@@ -222,7 +222,8 @@ final class DefinitionTransfer {
     var ofHeir = new TreeMap<>(rebuild.columns());
     ofHeir.values().retainAll(columns.keySet());
     ofHeir.replaceAll((_, column) -> Objects.requireNonNull(columns.get(column)));
-    lineageTable.linkCopy(split.heir(), new TableLineage.Copy(rebuild.identity(), previous, ofHeir));
+    lineageTable.linkCopy(
+        split.heir(), new TableLineage.Copy(rebuild.identity(), previous, ofHeir));
     hasWritten = true;
   }
 

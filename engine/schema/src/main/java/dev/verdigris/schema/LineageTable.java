@@ -14,11 +14,8 @@ import dev.verdigris.schema.SchemaElement.Kind;
 import dev.verdigris.sqlite.Statement;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /// Reads and writes the rows of the [schema table][ClusterTable] from which a [TableLineage] is derived.
 final class LineageTable {
@@ -65,6 +62,21 @@ final class LineageTable {
     String copy = read(elements).lastCompletedCopy(row.table());
     long earlier = elements.naming().rows(row.table()).removalsAfter(row.id(), copy::equals);
     schemaTable.markRemoved(row.table(), row.id(), copy, earlier + 1);
+  }
+
+  /// Adds to the restatement of the table that had a name last how far that had been rebuilt in place.
+  void recordPredecessor(String identity, List<Namespace.Entry> holders, ClusterElements elements) {
+    TableLineage lineage = read(elements);
+    for (Namespace.Entry holder : holders) {
+      if (holders.stream()
+          .noneMatch(other -> lineage.isAfter(other.identity(), holder.identity()))) {
+        sql.get("UPDATE " + NAME + " SET past = ?3 WHERE tbl = ?1 AND kind = ?2 AND name = ''")
+            .bindText(1, identity)
+            .bindText(2, Kind.TABLE + ClusterTable.restatementOf(holder))
+            .bindText(3, lineage.lastCompletedCopy(holder.identity()))
+            .run();
+      }
+    }
   }
 
   /// Records that a table has taken the name under which its copy was created.
@@ -122,7 +134,9 @@ final class LineageTable {
         drops.put(table, text);
       } else if (attribute.startsWith(AFTER_DROP)) {
         String other = attribute.substring(AFTER_DROP.length());
-        relations.add(new TableLineage.Relation(table, TableLineage.Kind.AFTER_DROP, other, text));
+        relations.add(
+            new TableLineage.Relation(
+                table, TableLineage.Kind.AFTER_DROP, other, text, rows.columnText(4)));
       } else if (attribute.startsWith(AFTER_RENAME)) {
         String other = attribute.substring(AFTER_RENAME.length());
         TableLineage.Kind kind =
@@ -131,12 +145,10 @@ final class LineageTable {
               case HEIR_OF -> TableLineage.Kind.HEIR_OF;
               default -> TableLineage.Kind.AFTER_RENAME;
             };
-        relations.add(new TableLineage.Relation(table, kind, other, text));
+        relations.add(new TableLineage.Relation(table, kind, other, text, rows.columnText(4)));
         List<String> parts = ClusterTable.split(rows.columnText(4));
         if (kind == TableLineage.Kind.COPIED_TO && !parts.isEmpty()) {
-          copies
-              .computeIfAbsent(table, _ -> new ArrayList<>())
-              .add(readCopy(other, parts));
+          copies.computeIfAbsent(table, _ -> new ArrayList<>()).add(readCopy(other, parts));
         }
       }
     }

@@ -192,19 +192,6 @@ final class Namespace {
     return identity;
   }
 
-  /// Returns the identity of the generation before the one that a new entry gets, if there is one.
-  @Nullable String precedingIdentity(String name) {
-    String preceding = null;
-    for (int generation = 1; ; generation++) {
-      List<Entry> used =
-          byFoldedIdentity.get(Name.folded(Identities.ofGeneration(name, generation)));
-      if (used == null) {
-        return preceding;
-      }
-      preceding = used.getFirst().identity();
-    }
-  }
-
   /// Translates a name in a client's definition to an identity.
   Name toIdentity(Name name) {
     Entry live = liveByName.getOrDefault(name.text(), liveByFoldedName.get(name.folded()));

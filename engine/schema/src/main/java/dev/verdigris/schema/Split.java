@@ -70,9 +70,11 @@ record Split(
   }
 
   /// Returns whether a client has dropped or replaced the table in a migration after the base. If
-  /// that was the heir's next rebuild, its copy must exist to take the heir's place.
+  /// that was the heir's next rebuild, its copy must exist to take the heir's place. A base that is
+  /// only inferred from the order of the rebuilds is not evidence enough for a drop.
   boolean isHeirObsolete(ClusterNames naming) {
     return base != null
+        && base.ofDropped().identity().equals(base.ofHeir().identity())
         && removalsFromDropped(SchemaElement.Id.TABLE, naming) > 0
         && (!isHeirAhead()
             || heirsRebuilds.stream().map(Copy::identity).anyMatch(naming.tables()::isLive));

@@ -49,9 +49,7 @@ final class SplitTables {
     schemaTable.createIfMissing();
     ClusterElements elements = schemaTable.elements();
     TableLineage lineage = lineageTable.read(elements);
-    if (lineage.hasUnmarkedDrops()) {
-      keepDroppedDefinitions(elements);
-    }
+    keepDroppedDefinitions(elements, lineage);
     for (String dropped : droppedDefinitions.identities()) {
       if (recreateIfLost(dropped, elements, lineage)) {
         elements = schemaTable.elements();
@@ -60,7 +58,8 @@ final class SplitTables {
     }
     List<Split> obsolete = lineage.obsoleteHeirs();
     for (Split split : obsolete) {
-      schemaTable.recordDroppedWrites(split, SchemaElement.Id.TABLE, SchemaElement.Id.TABLE, elements.naming());
+      schemaTable.recordDroppedWrites(
+          split, SchemaElement.Id.TABLE, SchemaElement.Id.TABLE, elements.naming());
       drop(split.heir(), elements);
     }
     if (!obsolete.isEmpty()) {
@@ -93,9 +92,10 @@ final class SplitTables {
         Objects.requireNonNull(elements.of(name).get(SchemaElement.Id.TABLE)).row(), elements);
   }
 
-  private void keepDroppedDefinitions(ClusterElements elements) {
+  private void keepDroppedDefinitions(ClusterElements elements, TableLineage lineage) {
     for (ReplicatedTable table : engine.tables().present()) {
       if (elements.naming().rows(table.identity()).retired().contains(SchemaElement.Id.TABLE)
+          && lineage.mayBeLost(table.identity())
           && !isFileDefined.test(table.name())) {
         droppedDefinitions.keep(table.identity());
       }

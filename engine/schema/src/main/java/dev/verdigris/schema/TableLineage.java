@@ -7,6 +7,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -28,6 +29,9 @@ final class TableLineage {
   /// rebuild in place.
   private static final String UNMARKED = "";
 
+  /// The mark of the drop of a table that has never been renamed, which may be a copy that a client has given up.
+  private static final String UNRENAMED = "dropped";
+
   enum Kind {
     /// The table got its name after the other one was dropped.
     AFTER_DROP,
@@ -40,7 +44,9 @@ final class TableLineage {
   }
 
   /// @param name the name that the other table had then
-  record Relation(String table, Kind kind, String other, String name) {}
+  /// @param lastCopy if the table has directly succeeded the other one, the copy of that one's last rebuild.
+  ///     Release 0.7.0 has not recorded it
+  record Relation(String table, Kind kind, String other, String name, @Nullable String lastCopy) {}
 
   /// The record of a rebuild in place.
   ///
@@ -82,6 +88,10 @@ final class TableLineage {
   /// The marks of the drops that have arrived themselves, with their deletions, and not only as restatements.
   private final Map<String, String> drops;
 
+  // Derived on first use.
+  private @Nullable Replacements replacements;
+  private final Map<String, Map<String, String>> aliases = new TreeMap<>();
+
   TableLineage(
       ClusterNames naming,
       List<Relation> relations,
@@ -94,19 +104,112 @@ final class TableLineage {
     this.drops = drops;
   }
 
-  /// Returns the text that is stored with the drop of a table.
+  private Replacements replacements() {
+    if (replacements == null) {
+      replacements =
+          new Replacements(
+              naming,
+              ofKinds(Kind.AFTER_DROP, Kind.AFTER_RENAME).toList(),
+              (table, copy) -> recordsOf(table).containsKey(copy),
+              relation -> replacedBy(relation.table()).equals(drops.get(relation.other())));
+    }
+    return replacements;
+  }
+
+  /// Returns the copies of a table's rebuilds in place for which another node has used another identity,
+  /// for example because the tool names its copies at random.
+  ///
+  /// @return that other identity, by the recorded one
+  private Map<String, String> aliasesOf(String identity) {
+    return aliases.computeIfAbsent(
+        identity,
+        _ -> {
+          var found = new TreeMap<String, String>();
+          if (drops.containsKey(identity) && copies.containsKey(identity)) {
+            List<String> recorded = history(identity).stream().map(Copy::identity).toList();
+            findAliases(recorded, identity, 0, found);
+            if (found.isEmpty() && !hasMarkedDrop(identity)) {
+              guessAlias(recorded, found);
+            }
+          }
+          return found;
+        });
+  }
+
+  /// Follows the replacements of a table, and counts how many of its rebuilds they stand for.
+  ///
+  /// @param recorded the table, and the copies of its rebuilds in place
+  /// @param replaced the identity that stands for the one at the index `step`
+  private void findAliases(
+      List<String> recorded, String replaced, int step, Map<String, String> found) {
+    List<String> rebuilds = history(replaced).stream().map(Copy::identity).toList();
+    for (Relation replacement : replacements().of(replaced)) {
+      int before = rebuilds.indexOf(replacement.lastCopy());
+      int next = step + before + 1;
+      if (before >= 0 && next < recorded.size()) {
+        if (!recorded.contains(replacement.table())
+            && !replacements().relatives(replaced).contains(recorded.get(next))) {
+          found.putIfAbsent(recorded.get(next), replacement.table());
+        }
+        findAliases(recorded, replacement.table(), next, found);
+      }
+    }
+  }
+
+  /// Takes the live copy with which an earlier release has replaced a table to be as far as the table.
+  private void guessAlias(List<String> recorded, Map<String, String> found) {
+    Set<String> relatives = replacements().relatives(recorded.getFirst());
+    if (recorded.size() > 1 && recorded.stream().skip(1).noneMatch(relatives::contains)) {
+      relatives.stream()
+          .filter(tables::isLive)
+          .sorted()
+          .findFirst()
+          .ifPresent(live -> found.put(recorded.getLast(), live));
+    }
+  }
+
+  /// Returns whether a table has taken a name that another one had.
+  boolean isAfter(String table, String other) {
+    return ofKinds(Kind.AFTER_DROP, Kind.AFTER_RENAME)
+        .filter(relation -> relation.table().equals(table) && relation.other().equals(other))
+        .anyMatch(_ -> !recordsOf(table).containsKey(other));
+  }
+
+  /// Returns the declarations that two identities are one table, with the identities that the copies really have.
+  private List<Relation> links(Kind... kinds) {
+    return ofKinds(kinds)
+        .map(
+            link ->
+                new Relation(
+                    link.table(),
+                    link.kind(),
+                    aliasesOf(link.table()).getOrDefault(link.other(), link.other()),
+                    link.name(),
+                    null))
+        .toList();
+  }
+
+  /// Returns the text that is stored with the drop of a table. Of concurrent ones, the greatest wins.
   ///
   /// @param successor the identity that has taken the table's former name, if any
-  static String markOfDrop(@Nullable String successor) {
-    return successor == null ? "dropped" : "replaced by " + successor;
+  static String markOfDrop(boolean isRenamed, @Nullable String successor) {
+    if (successor != null) {
+      return replacedBy(successor);
+    }
+    return isRenamed ? UNRENAMED + " after a rename" : UNRENAMED;
+  }
+
+  private static String replacedBy(String successor) {
+    return "replaced by " + successor;
   }
 
   boolean hasMarkedDrop(String identity) {
     return !drops.getOrDefault(identity, UNMARKED).equals(UNMARKED);
   }
 
-  boolean hasUnmarkedDrops() {
-    return drops.containsValue(UNMARKED);
+  /// Returns whether the drop of a table may turn out to be a [loss][#findLoss].
+  boolean mayBeLost(String identity) {
+    return drops.containsValue(UNMARKED) || copies.containsKey(identity);
   }
 
   /// Returns the copy of a table's last rebuild in place, or the table itself if it has had none.
@@ -186,14 +289,18 @@ final class TableLineage {
   }
 
   private Split compare(String dropped, String heir) {
-    Map<String, Copy> ofDropped = recordsOf(dropped);
+    Map<String, String> aliased = aliasesOf(dropped);
+    Map<String, Copy> ofDropped = new TreeMap<>();
+    recordsOf(dropped)
+        .forEach((copy, record) -> ofDropped.put(aliased.getOrDefault(copy, copy), record));
     Map<String, Copy> ofHeir = recordsOf(heir);
     Set<String> shared = new TreeSet<>(ofDropped.keySet());
     shared.retainAll(ofHeir.keySet());
     Set<String> followed =
         Stream.concat(ofDropped.values().stream(), ofHeir.values().stream())
-            .filter(copy -> shared.contains(copy.identity()))
+            .filter(copy -> shared.contains(aliased.getOrDefault(copy.identity(), copy.identity())))
             .flatMap(copy -> Stream.ofNullable(copy.previous()))
+            .map(copy -> aliased.getOrDefault(copy, copy))
             .collect(Collectors.toSet());
     String base =
         shared.stream()
@@ -201,11 +308,13 @@ final class TableLineage {
             .min(Comparator.comparing(copy -> UNMARKED.equals(drops.get(copy))))
             .orElse(null);
     if (base != null) {
+      var both =
+          new Split.Base(requireNonNull(ofDropped.get(base)), requireNonNull(ofHeir.get(base)));
       return new Split(
           dropped,
           heir,
-          new Split.Base(requireNonNull(ofDropped.get(base)), requireNonNull(ofHeir.get(base))),
-          rebuildsAfter(dropped, base),
+          both,
+          rebuildsAfter(dropped, both.ofDropped().identity()),
           rebuildsAfter(heir, base));
     }
     if (!isCreatedAsHeir(heir)) {
@@ -215,14 +324,14 @@ final class TableLineage {
     List<Copy> later =
         rebuildsAfter(dropped, dropped).stream()
             .filter(copy -> !UNMARKED.equals(drops.get(copy.identity())))
-            .filter(copy -> !isHeirOf(heir, copy.identity()))
+            .filter(copy -> !isHeirOf(heir, aliased.getOrDefault(copy.identity(), copy.identity())))
             .toList();
     return new Split(dropped, heir, null, later, rebuildsAfter(heir, heir));
   }
 
   /// Returns the identities that rebuilds have given a table, directly or one after the other.
   private Set<String> successorsOf(String identity) {
-    var successors = reachable(identity, ofKinds(Kind.COPIED_TO).toList(), false);
+    var successors = reachable(identity, links(Kind.COPIED_TO), false);
     successors.remove(identity);
     return successors;
   }
@@ -261,15 +370,14 @@ final class TableLineage {
 
   /// Returns whether a rebuild has given a name to some identity of a table, to leave its own to the copy.
   boolean isTemporaryName(String identity, String name) {
-    Set<String> identities =
-        reachable(identity, ofKinds(Kind.COPIED_TO, Kind.HEIR_OF).toList(), true);
+    Set<String> identities = reachable(identity, links(Kind.COPIED_TO, Kind.HEIR_OF), true);
     return ofKinds(Kind.AFTER_RENAME)
         .filter(relation -> relation.name().equals(name) && identities.contains(relation.other()))
         .filter(relation -> !successorsOf(relation.table()).contains(relation.other()))
         .anyMatch(
             relation ->
                 identities.contains(relation.table())
-                    || markOfDrop(relation.table()).equals(drops.get(relation.other())));
+                    || replacedBy(relation.table()).equals(drops.get(relation.other())));
   }
 
   private boolean isCreatedAsHeir(String identity) {
@@ -279,10 +387,15 @@ final class TableLineage {
   /// Returns the identities of each split table. A declaration alone does not suffice, because
   /// concurrent rebuilds of two tables can use the same identity for their copies.
   private List<SortedSet<String>> splitTables() {
-    List<Relation> successions = ofKinds(Kind.AFTER_DROP, Kind.AFTER_RENAME).toList();
+    var relatives = new HashMap<String, Set<String>>();
     List<Relation> splits =
-        ofKinds(Kind.COPIED_TO, Kind.HEIR_OF)
-            .filter(link -> reachable(link.table(), successions, true).contains(link.other()))
+        links(Kind.COPIED_TO, Kind.HEIR_OF).stream()
+            .filter(
+                link ->
+                    link.kind() == Kind.HEIR_OF
+                        || relatives
+                            .computeIfAbsent(link.table(), replacements()::relatives)
+                            .contains(link.other()))
             .toList();
     return splits.stream().map(link -> reachable(link.table(), splits, true)).distinct().toList();
   }
@@ -313,7 +426,8 @@ final class TableLineage {
   }
 
   /// Finds the rebuild that has left a table without any live identity: one node has replaced the
-  /// original with the copy, and a node of release 0.7.0 has dropped the copy.
+  /// original with the copy, and another has dropped the copy: in a rebuild by release 0.7.0, or after
+  /// a failed attempt.
   ///
   /// That looks much like a replacement that is followed by `DROP TABLE`. In doubt, a table that still
   /// has rows counts as lost.
@@ -326,11 +440,21 @@ final class TableLineage {
     return possibleRebuilds()
         .filter(rebuild -> rebuild.original().equals(identity) || rebuild.copy().equals(identity))
         .filter(rebuild -> drops.containsKey(rebuild.original()))
-        .filter(rebuild -> UNMARKED.equals(drops.get(rebuild.copy())))
+        .filter(rebuild -> isGivenUp(rebuild, wasEmptied))
         .filter(rebuild -> UNMARKED.equals(drops.get(identity)) ? hasRows : wasReplaced(rebuild))
-        .filter(rebuild -> !wasEmptied.test(rebuild.copy()))
         .findFirst()
         .orElse(null);
+  }
+
+  /// Returns whether a copy was dropped by a node on which it had not replaced the table.
+  private boolean isGivenUp(Rebuild rebuild, Predicate<String> wasEmptied) {
+    String mark = drops.get(rebuild.copy());
+    if (UNMARKED.equals(mark)) {
+      return !wasEmptied.test(rebuild.copy());
+    }
+    return UNRENAMED.equals(mark)
+        && (!rebuild.isRenamedFirst()
+            || replacedBy(rebuild.copy()).equals(drops.get(rebuild.original())));
   }
 
   /// A table that was renamed to the name of a dropped one is a copy that has replaced it. Or it is an
@@ -353,7 +477,7 @@ final class TableLineage {
 
   /// Returns whether some node has let the copy replace a table.
   private boolean wasReplaced(Rebuild rebuild) {
-    return !rebuild.isRenamedFirst() || drops.containsValue(markOfDrop(rebuild.copy()));
+    return !rebuild.isRenamedFirst() || drops.containsValue(replacedBy(rebuild.copy()));
   }
 
   /// Returns the identities of a rebuild, and the dropped ones that had the copy's name before.

@@ -28,7 +28,8 @@ final class EarlierRelease {
                         "UPDATE __vg_schema SET definition = '' WHERE kind = 'TABLE DROPPED'");
                     connection.exec("UPDATE __vg_schema SET past = NULL WHERE kind = 'TABLE NAME'");
                     connection.exec(
-                        "UPDATE __vg_schema SET definition = '0' WHERE kind GLOB 'TABLE REMOVED *'");
+                        "UPDATE __vg_schema SET definition = '0' WHERE kind GLOB 'TABLE REMOVED"
+                            + " *'");
                   });
           return true;
         });

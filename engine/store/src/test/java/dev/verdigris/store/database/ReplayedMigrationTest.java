@@ -291,6 +291,64 @@ class ReplayedMigrationTest {
     assertOnAll(ROWS, "1,a");
   }
 
+  /// Returns the history with another name for the copy.
+  private static List<List<String>> withCopy(String name, List<List<String>> history) {
+    return history.stream()
+        .map(migration -> migration.stream().map(it -> it.replace("new_t", name)).toList())
+        .toList();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void toolThatNamesItsCopiesAtRandomKeepsAllRows(boolean isReplacedFirst) {
+    List<List<String>> first = createAndRebuild(RebuildOrder.RENAME_LAST);
+    List<List<String>> second = first.subList(1, 2);
+    Replica replacing = isReplacedFirst ? a : b;
+    Replica other = isReplacedFirst ? b : a;
+    migrate(replacing, MigrationUnit.STATEMENT, withCopy("tmp1", first));
+    migrate(replacing, MigrationUnit.STATEMENT, withCopy("tmp2", second));
+    migrate(other, MigrationUnit.MIGRATION, withCopy("tmp3", first));
+    migrate(other, MigrationUnit.MIGRATION, withCopy("tmp4", second));
+    run(other, "ALTER TABLE t RENAME TO u", "INSERT INTO u VALUES (1, 'other')");
+    run(replacing, "INSERT INTO t VALUES (2, 'replacing')");
+
+    assertOnAll("SELECT name FROM u ORDER BY id", "other replacing");
+    assertOnAll(TABLES, "u");
+  }
+
+  @ParameterizedTest
+  @MethodSource("ordersAndUnits")
+  void failedAttemptThatAReplayLacksLosesNoRowOfTheCluster(
+      RebuildOrder order, MigrationUnit first, MigrationUnit replayed) {
+    List<String> rebuild = order.rebuild(COLUMNS);
+    List<String> attempt =
+        order == RebuildOrder.RENAME_LAST
+            ? List.of(rebuild.get(0), rebuild.get(1), "DROP TABLE new_t")
+            : List.of(
+                rebuild.get(0), rebuild.get(1), "DROP TABLE t", "ALTER TABLE old RENAME TO t");
+    run(a, CREATE, "INSERT INTO t VALUES (1, 'a')");
+    migrate(a, MigrationUnit.STATEMENT, List.of(attempt));
+    migrate(a, first, List.of(rebuild));
+    migrate(b, replayed, createAndRebuild(order));
+    run(b, "INSERT INTO t VALUES (2, 'b')");
+
+    assertOnAll(ROWS, "1,a 2,b");
+    assertOnAll(TABLES, "t");
+  }
+
+  @Test
+  void tablesWhoseCopiesShareANameKeepTheirOwnRowsInAnyOrder() {
+    List<String> ofT = RebuildOrder.RENAME_LAST.rebuild(COLUMNS);
+    List<String> ofU = ofT.stream().map(it -> it.replaceAll(" t$", " u")).toList();
+    List<String> creation = List.of(CREATE, CREATE.replace(" t(", " u("));
+    migrate(a, MigrationUnit.MIGRATION, List.of(creation, ofT, ofU));
+    run(a, "INSERT INTO t VALUES (1, 't')", "INSERT INTO u VALUES (2, 'u')");
+    migrate(b, MigrationUnit.STATEMENT, List.of(creation, ofU, ofT));
+
+    assertOnAll(ROWS, "1,t");
+    assertOnAll(ROWS.replace("FROM t", "FROM u"), "2,u");
+  }
+
   @Test
   void rebuildsOfTwoTablesWithOneNameForTheCopyStayApart() {
     b.apply(run(a, CREATE, CREATE.replace(" t(", " u(")));
