@@ -69,7 +69,7 @@ final class LineageTable {
     TableLineage lineage = read(elements);
     for (Namespace.Entry holder : holders) {
       if (holders.stream()
-          .noneMatch(other -> lineage.isAfter(other.identity(), holder.identity()))) {
+          .noneMatch(other -> lineage.hasSucceeded(other.identity(), holder.identity()))) {
         sql.get("UPDATE " + NAME + " SET past = ?3 WHERE tbl = ?1 AND kind = ?2 AND name = ''")
             .bindText(1, identity)
             .bindText(2, Kind.TABLE + ClusterTable.restatementOf(holder))

@@ -168,8 +168,12 @@ final class TableLineage {
     }
   }
 
-  /// Returns whether a table has taken a name that another one had.
-  boolean isAfter(String table, String other) {
+  /// Returns whether a table has taken a name that another one had, and has not given it back.
+  boolean hasSucceeded(String table, String other) {
+    return isAfter(table, other) && !isAfter(other, table);
+  }
+
+  private boolean isAfter(String table, String other) {
     return ofKinds(Kind.AFTER_DROP, Kind.AFTER_RENAME)
         .filter(relation -> relation.table().equals(table) && relation.other().equals(other))
         .anyMatch(_ -> !recordsOf(table).containsKey(other));

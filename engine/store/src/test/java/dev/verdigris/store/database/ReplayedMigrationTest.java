@@ -197,8 +197,8 @@ class ReplayedMigrationTest {
   @Test
   void replayFailsOnANodeThatHasOnlyTheRenameOfAColumn() {
     run(a, CREATE, "ALTER TABLE t ADD n INT");
-    b.apply(run(a, "ALTER TABLE t RENAME n TO m"));
     run(b, CREATE);
+    b.apply(run(a, "ALTER TABLE t RENAME n TO m"));
 
     assertThatThrownBy(() -> run(b, "ALTER TABLE t ADD n INT"))
         .hasMessageContaining("only a part of its history");
