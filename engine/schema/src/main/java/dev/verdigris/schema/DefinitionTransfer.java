@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class DefinitionTransfer {
   private final ClusterTable schemaTable;
   private final LineageTable lineageTable;
-  private final TableLineage lineage;
+  private final SplitFinder finder;
   private final ClusterElements elements;
   private final ClusterNames naming;
   private final Split split;
@@ -39,12 +39,12 @@ final class DefinitionTransfer {
   DefinitionTransfer(
       ClusterTable schemaTable,
       LineageTable lineageTable,
-      TableLineage lineage,
+      SplitFinder finder,
       ClusterElements elements,
       Split split) {
     this.schemaTable = schemaTable;
     this.lineageTable = lineageTable;
-    this.lineage = lineage;
+    this.finder = finder;
     this.elements = elements;
     this.naming = elements.naming();
     this.split = split;
@@ -176,7 +176,7 @@ final class DefinitionTransfer {
     boolean isTable = source.kind() == Kind.TABLE;
     List<String> ofDropped =
         from.namesOf(source, Identities.initialName(isTable ? split.dropped() : source.name()));
-    if (isTable && lineage.isTemporaryName(split.dropped(), ofDropped.getLast())) {
+    if (isTable && finder.isTemporaryName(split.dropped(), ofDropped.getLast())) {
       return;
     }
     List<String> ofHeir =

@@ -48,39 +48,55 @@ final class SplitTables {
   void uniteDefinitions() {
     schemaTable.createIfMissing();
     ClusterElements elements = schemaTable.elements();
-    TableLineage lineage = lineageTable.read(elements);
-    keepDroppedDefinitions(elements, lineage);
+    LossFinder losses = findLosses(elements);
+    keepDroppedDefinitions(elements, losses);
     for (String dropped : droppedDefinitions.identities()) {
-      if (recreateIfLost(dropped, elements, lineage)) {
+      if (recreateIfLost(dropped, elements, losses)) {
         elements = schemaTable.elements();
-        lineage = lineageTable.read(elements);
+        losses = findLosses(elements);
       }
     }
-    List<Split> obsolete = lineage.obsoleteHeirs();
+    elements = dropDuplicates(dropObsoleteHeirs(elements));
+    transferDefinitions(elements);
+  }
+
+  private LossFinder findLosses(ClusterElements elements) {
+    return new LossFinder(lineageTable.read(elements), elements.naming());
+  }
+
+  private SplitFinder findSplits(ClusterElements elements) {
+    return new SplitFinder(lineageTable.read(elements), elements.naming());
+  }
+
+  /// @return the updated cluster schema
+  private ClusterElements dropObsoleteHeirs(ClusterElements elements) {
+    List<Split> obsolete = findSplits(elements).obsoleteHeirs();
     for (Split split : obsolete) {
       schemaTable.recordDroppedWrites(
           split, SchemaElement.Id.TABLE, SchemaElement.Id.TABLE, elements.naming());
       drop(split.heir(), elements);
     }
-    if (!obsolete.isEmpty()) {
-      elements = schemaTable.elements();
-      lineage = lineageTable.read(elements);
-    }
-    List<String> duplicates = lineage.duplicates();
-    for (String duplicate : duplicates) {
-      drop(duplicate, elements);
-    }
-    if (!duplicates.isEmpty()) {
-      elements = schemaTable.elements();
-      lineage = lineageTable.read(elements);
-    }
-    // A transfer can change how the identities compare, so each is repeated once.
-    for (int i = 0; i < 2 * lineage.splits().size(); i++) {
-      List<Split> splits = lineage.splits();
+    return obsolete.isEmpty() ? elements : schemaTable.elements();
+  }
+
+  /// @return the updated cluster schema
+  private ClusterElements dropDuplicates(ClusterElements elements) {
+    List<String> duplicates = findSplits(elements).duplicates();
+    duplicates.forEach(duplicate -> drop(duplicate, elements));
+    return duplicates.isEmpty() ? elements : schemaTable.elements();
+  }
+
+  /// A transfer can change how the identities compare, so each is repeated once.
+  private void transferDefinitions(ClusterElements before) {
+    ClusterElements elements = before;
+    SplitFinder finder = findSplits(elements);
+    List<Split> splits = finder.splits();
+    for (int i = 0; i < 2 * splits.size(); i++) {
       Split split = splits.get(i % splits.size());
-      if (new DefinitionTransfer(schemaTable, lineageTable, lineage, elements, split).run()) {
+      if (new DefinitionTransfer(schemaTable, lineageTable, finder, elements, split).run()) {
         elements = schemaTable.elements();
-        lineage = lineageTable.read(elements);
+        finder = findSplits(elements);
+        splits = finder.splits();
       }
     }
   }
@@ -92,22 +108,22 @@ final class SplitTables {
         Objects.requireNonNull(elements.of(name).get(SchemaElement.Id.TABLE)).row(), elements);
   }
 
-  private void keepDroppedDefinitions(ClusterElements elements, TableLineage lineage) {
+  private void keepDroppedDefinitions(ClusterElements elements, LossFinder losses) {
     for (ReplicatedTable table : engine.tables().present()) {
       if (elements.naming().rows(table.identity()).retired().contains(SchemaElement.Id.TABLE)
-          && lineage.mayBeLost(table.identity())
+          && losses.mayBeLost(table.identity())
           && !isFileDefined.test(table.name())) {
         droppedDefinitions.keep(table.identity());
       }
     }
   }
 
-  /// Creates an heir for a table that [has none][TableLineage#findLoss].
-  private boolean recreateIfLost(String dropped, ClusterElements elements, TableLineage lineage) {
+  /// Creates an heir for a table that [has none][LossFinder#findLoss].
+  private boolean recreateIfLost(String dropped, ClusterElements elements, LossFinder losses) {
     Namespace tables = elements.naming().tables();
     var marks = new DropMarks(engine.sql(), engine.tables());
-    TableLineage.Rebuild loss =
-        lineage.findLoss(
+    LossFinder.Rebuild loss =
+        losses.findLoss(
             dropped,
             storedAs(dropped).anyMatch(marks::hasLiveRows),
             copy -> storedAs(copy).anyMatch(marks::hasRowsDeletedByDrop));
@@ -130,7 +146,7 @@ final class SplitTables {
     for (SchemaElement element : droppedDefinitions.of(dropped)) {
       schemaTable.write(DefinitionTransfer.translate(element, heir, column -> column), elements);
     }
-    for (String former : lineage.identitiesOf(loss)) {
+    for (String former : losses.identitiesOf(loss)) {
       lineageTable.linkHeir(heir, former, name);
     }
     droppedDefinitions.remove(dropped);
@@ -143,7 +159,7 @@ final class SplitTables {
   /// @return the names of the tables that have received rows
   List<String> moveRows(ClusterElements elements) {
     var changed = new ArrayList<String>();
-    for (Split split : lineageTable.read(elements).splits()) {
+    for (Split split : findSplits(elements).splits()) {
       String heir = elements.naming().tables().nameOf(split.heir());
       if (hasRowsFor(split, heir, elements) && tryMoveRows(split, heir, elements)) {
         changed.add(heir);
