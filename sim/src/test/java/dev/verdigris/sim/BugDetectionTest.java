@@ -61,6 +61,15 @@ class BugDetectionTest {
         .hasValueSatisfying(each -> assertThat(each).message().containsPattern(symptom));
   }
 
+  /// Forks are rare, so this is the first seed that detects the bug.
+  @Test
+  void laterSeedFailsIfAForkedActorReissuesNothing() {
+    assertThat(WholeSystem.findFailure(54, SystemCluster::new)).isEmpty();
+    assertThat(WholeSystem.findFailure(54, with(Bugs.VERSIONS_NOT_REISSUED)).orElseThrow())
+        .message()
+        .containsPattern(WRONG_ROWS);
+  }
+
   @Test
   void reportHasAShortHistoryAndTheCommandThatReplaysIt() {
     WholeSystem.ClusterFactory clusters = with(Bugs.RECORDED_BUT_NOT_STORED);
