@@ -2,7 +2,6 @@ package dev.verdigris.schema;
 
 import dev.verdigris.crr.tables.Identities;
 import dev.verdigris.crr.tables.ImplicitDefault;
-import dev.verdigris.schema.SchemaElement.Id;
 import dev.verdigris.schema.SchemaElement.Kind;
 import dev.verdigris.sql.ColumnDefinition;
 import dev.verdigris.sql.CreateTable;
@@ -63,8 +62,8 @@ final class DefinitionTransfer {
       SchemaElement element = row.element();
       switch (element.kind()) {
         case TABLE -> {
-          transferName(Id.TABLE, Id.TABLE);
-          transferDefinition(row, Id.TABLE);
+          transferName(SchemaElement.Id.TABLE, SchemaElement.Id.TABLE);
+          transferDefinition(row, SchemaElement.Id.TABLE);
         }
         case COLUMN -> transferColumn(row);
         case INDEX -> transferIndex(row);
@@ -83,7 +82,7 @@ final class DefinitionTransfer {
   /// Returns whether only the dropped identity has got a column. One that it has dropped again counts
   /// too, so that a later column of that name is not mistaken for it.
   private boolean isMissing(String column) {
-    Id id = Id.column(column);
+    SchemaElement.Id id = SchemaElement.Id.column(column);
     return !columns.containsKey(column)
         && (isRemoved(id) || unseenDefinition(id) != null && !from.retired().contains(id));
   }
@@ -99,24 +98,24 @@ final class DefinitionTransfer {
     columns.put(column, identity);
   }
 
-  private boolean isRemoved(Id column) {
+  private boolean isRemoved(SchemaElement.Id column) {
     return !split.isHeirAhead() && split.removalsFromDropped(column, naming) > 0;
   }
 
   /// Returns a definition that the table's drop has not erased, because it had not seen it.
-  private @Nullable String unseenDefinition(Id id) {
+  private @Nullable String unseenDefinition(SchemaElement.Id id) {
     ClusterNames.Row row = from.elements().get(id);
     String definition = row == null ? null : row.element().definition();
     return definition == null || definition.isEmpty() ? null : definition; // a key column has none
   }
 
   private void transferColumn(ClusterNames.Row row) {
-    Id source = row.element().id();
+    SchemaElement.Id source = row.element().id();
     String identity = columns.get(source.name());
-    if (identity == null || to.retired().contains(Id.column(identity))) {
+    if (identity == null || to.retired().contains(SchemaElement.Id.column(identity))) {
       return;
     }
-    Id target = Id.column(identity);
+    SchemaElement.Id target = SchemaElement.Id.column(identity);
     if (isRemoved(source) || isOmittedByRebuild(source.name(), target)) {
       schemaTable.recordDroppedWrites(split, source, target, naming);
       schemaTable.drop(translate(row.element()), elements);
@@ -128,7 +127,7 @@ final class DefinitionTransfer {
   }
 
   /// The record of a rebuild can arrive before the version that has dropped the column.
-  private boolean isOmittedByRebuild(String column, Id target) {
+  private boolean isOmittedByRebuild(String column, SchemaElement.Id target) {
     return split.isDroppedAhead()
         && to.elements().containsKey(target)
         && !split.laterRebuilds().getLast().has(column);
@@ -137,7 +136,7 @@ final class DefinitionTransfer {
   /// An index keeps its identity when it is created again, so the side that has dropped it more often is ahead.
   private void transferIndex(ClusterNames.Row row) {
     SchemaElement index = row.element();
-    Id id = index.id();
+    SchemaElement.Id id = index.id();
     boolean exists = index.definition() != null;
     long removals = split.removalsFromDropped(id, naming);
     long heirsRemovals = split.removalsFromHeir(id, naming);
@@ -167,12 +166,12 @@ final class DefinitionTransfer {
     write(translate(index));
   }
 
-  private void markRemoved(Id id, long count) {
+  private void markRemoved(SchemaElement.Id id, long count) {
     schemaTable.markRemoved(split.heir(), id, split.heirsBase(), count);
     hasWritten = true;
   }
 
-  private void transferName(Id source, Id target) {
+  private void transferName(SchemaElement.Id source, SchemaElement.Id target) {
     boolean isTable = source.kind() == Kind.TABLE;
     List<String> ofDropped =
         from.namesOf(source, Identities.initialName(isTable ? split.dropped() : source.name()));
@@ -200,7 +199,7 @@ final class DefinitionTransfer {
         && (hasPassedHeir == isPassedByHeir ? split.isDroppedAhead() : hasPassedHeir);
   }
 
-  private void transferDefinition(ClusterNames.Row row, Id target) {
+  private void transferDefinition(ClusterNames.Row row, SchemaElement.Id target) {
     if (unseenDefinition(row.element().id()) == null) {
       return;
     }

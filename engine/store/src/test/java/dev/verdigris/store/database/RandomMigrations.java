@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Generates the migrations of one table. They reuse the names of columns and indexes, and return to
 /// earlier definitions in rebuilds.
@@ -27,7 +28,7 @@ final class RandomMigrations {
       List<String> statements,
       String table,
       List<Column> columns,
-      RebuildOrder order,
+      @Nullable RebuildOrder order,
       boolean dropsRows) {
     boolean replacesTableIn(MigrationUnit unit) {
       return dropsRows

@@ -2,6 +2,7 @@ package dev.verdigris.store.database;
 
 import static dev.verdigris.store.database.ReplicaGroup.run;
 import static dev.verdigris.store.database.Rows.text;
+import static java.util.Objects.requireNonNull;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.joining;
 import static java.util.stream.Collectors.toCollection;
@@ -72,7 +73,7 @@ class SplitTableConvergenceTest {
       int start = 0;
       if (isUpgraded && id == 0) {
         versions.addAll(MigrationUnit.HISTORY.migrate(node, statementsOf(history.subList(0, 1))));
-        EarlierRelease.rebuild(node, history.get(1).order(), firstDefinition);
+        EarlierRelease.rebuild(node, requireNonNull(history.get(1).order()), firstDefinition);
         versions.addAll(Peers.writtenBy(node));
         log.append("node 0 has run 2 migrations under release 0.7.0\n");
         start = 2;
@@ -141,7 +142,7 @@ class SplitTableConvergenceTest {
     if (isOrdered) {
       var byActor =
           versions.stream().collect(groupingBy(Changeset::actor, toCollection(ArrayDeque::new)));
-      shuffled.replaceAll(version -> byActor.get(version.actor()).remove());
+      shuffled.replaceAll(version -> requireNonNull(byActor.get(version.actor())).remove());
     }
     return shuffled;
   }
