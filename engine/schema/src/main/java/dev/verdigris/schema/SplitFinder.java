@@ -182,17 +182,33 @@ final class SplitFinder {
 
   /// Returns the declarations that two identities are one table, with the identities that the copies really have.
   private List<Relation> links(Kind... kinds) {
+    Stream<Relation> declared =
+        lineage
+            .ofKinds(kinds)
+            .map(
+                link ->
+                    new Relation(
+                        link.table(),
+                        link.kind(),
+                        aliasesOf(link.table()).getOrDefault(link.other(), link.other()),
+                        link.name(),
+                        null));
+    return Stream.concat(declared, retries()).toList();
+  }
+
+  /// Links a copy that has replaced a table on one node, and that another has given up, to the copy of
+  /// that node's next attempt.
+  private Stream<Relation> retries() {
     return lineage
-        .ofKinds(kinds)
-        .map(
-            link ->
-                new Relation(
-                    link.table(),
-                    link.kind(),
-                    aliasesOf(link.table()).getOrDefault(link.other(), link.other()),
-                    link.name(),
-                    null))
-        .toList();
+        .ofKinds(Kind.AFTER_DROP)
+        .filter(first -> lineage.wasDroppedUnrenamed(first.table()))
+        .filter(first -> replacements().of(first.other()).contains(first))
+        .flatMap(
+            first ->
+                replacements().of(first.other()).stream()
+                    .filter(next -> !lineage.wasDroppedUnrenamed(next.table()))
+                    .filter(next -> next.lastCopy() != null)
+                    .map(next -> new Relation(first.table(), Kind.COPIED_TO, next.table(), "", null)));
   }
 
   /// Returns the copies of a table's rebuilds in place for which another node has used another identity,

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -330,6 +331,34 @@ class ReplayedMigrationTest {
     migrate(a, MigrationUnit.STATEMENT, List.of(attempt));
     migrate(a, first, List.of(rebuild));
     migrate(b, replayed, createAndRebuild(order));
+    run(b, "INSERT INTO t VALUES (2, 'b')");
+
+    assertOnAll(ROWS, "1,a 2,b");
+    assertOnAll(TABLES, "t");
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"MIGRATION", "STATEMENT"})
+  void replayThatGivesUpItsCopyLosesNoRowOfTheCluster(MigrationUnit first) {
+    migrate(a, first, createAndRebuild(RebuildOrder.RENAME_LAST));
+    run(a, "INSERT INTO t VALUES (1, 'a')");
+    migrate(b, MigrationUnit.STATEMENT, List.of(List.of(CREATE, "CREATE TABLE new_t(" + COLUMNS + ")", "DROP TABLE new_t")));
+
+    assertOnAll(ROWS, "1,a");
+    assertOnAll(TABLES, "t");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"MIGRATION, false", "MIGRATION, true", "STATEMENT, false", "STATEMENT, true"})
+  void replayThatRetriesTheRebuildKeepsAllRows(MigrationUnit first, boolean arrivesBetween) {
+    migrate(a, first, createAndRebuild(RebuildOrder.RENAME_LAST));
+    run(a, "INSERT INTO t VALUES (1, 'a')");
+    List<Changeset> attempt =
+        migrate(b, MigrationUnit.STATEMENT, List.of(List.of(CREATE, "CREATE TABLE new_t(" + COLUMNS + ")", "DROP TABLE new_t")));
+    if (arrivesBetween) {
+      a.apply(attempt);
+    }
+    migrate(b, MigrationUnit.STATEMENT, List.of(RebuildOrder.RENAME_LAST.rebuild(COLUMNS)));
     run(b, "INSERT INTO t VALUES (2, 'b')");
 
     assertOnAll(ROWS, "1,a 2,b");
