@@ -39,6 +39,23 @@ def has_stored_round_trips(host: Host) -> bool:
     return bool(host.column("SELECT 1 FROM __corro_members WHERE rtt_min IS NOT NULL"))
 
 
+def test_repeated_removal_revokes_the_certificate_that_the_first_could_not(
+    cluster: Cluster,
+) -> None:
+    signer, lost, last = cluster.create("signer", "lost", "last")
+    signer.stop()
+    lost.kill()
+    state = "SELECT state FROM verdigris_hosts WHERE name = 'lost'"
+    await_true("the outage", lambda: last.column(state) != ["alive"])
+    assert "not completely removed" in last.run_rejected("node", "remove", "lost")
+    await_equal(lambda: last.column(state), ["removed"])
+    signer.start()
+
+    await_true("the removal", lambda: last.try_run("node", "remove", "lost").returncode == 0)
+
+    assert '"revoked": true' in signer.run("node", "list")
+
+
 def test_one_command_on_any_node_removes_a_lost_host(cluster: Cluster) -> None:
     # The lost host is a bootstrap peer of the last one, which is not a signer.
     signer, lost = cluster.create("signer", "lost")

@@ -194,21 +194,13 @@ final class DiscoveryOracle {
   private boolean knowsIdentity(DiscoveryHost asker, DiscoveryHost owner, Obligation obligation) {
     if (obligation.identityChanges != owner.identityChanges
         && timeline.of(owner).sameIdentity.lasts(ROWS)
-        && (asker == owner || asker.identityChanges == 0 || hasMet(asker, owner))
+        && timeline.of(asker, owner).met.lasts(SPREAD)
         && timeline.of(asker, owner).heard.holds()
         && timeline.of(asker).storeWorking.lasts(ROWS)
         && timeline.of(owner).storeWorking.lasts(ROWS)) {
       obligation.identityChanges = owner.identityChanges;
     }
     return obligation.identityChanges == owner.identityChanges;
-  }
-
-  /// Two new actors know only each other's former actors, so they meet through a bootstrap peer, whose
-  /// announcements back off.
-  private static boolean hasMet(DiscoveryHost asker, DiscoveryHost owner) {
-    return asker.agent != null
-        && asker.agent.members().stream()
-            .anyMatch(each -> each.identity().actor().equals(owner.machine.actor));
   }
 
   /// Clients read the view before the catalog is ready. It then shows the stored rows, which must still have

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 
 /// For how long each fact about a [DiscoveryCluster] has been true. It reads only the truth, and of
-/// the product only whether a catalog is ready to serve, whether a node is isolated, and which members are neighbors.
+/// the product only whether a catalog is ready to serve, whether a node is isolated, and its members and neighbors.
 final class DiscoveryTimeline {
   /// How long the nodes get to agree on the members after an agent or a link has returned.
   static final Duration SETTLE = Duration.ofSeconds(15);
@@ -134,6 +134,10 @@ final class DiscoveryTimeline {
 
     final Streak unlinked = new Streak();
 
+    /// False only while two new actors are not members of each other. Each knows just the other's former actor,
+    /// so they meet only through a third node, or with the next announcement to a bootstrap peer.
+    final Streak met = new Streak();
+
     /// Both agents have served and been linked for [#SETTLE], in an orderly network.
     final Streak heard = new Streak();
 
@@ -242,6 +246,15 @@ final class DiscoveryTimeline {
     return instances.computeIfAbsent(instance, _ -> new InstanceFacts());
   }
 
+  private static boolean haveMet(DiscoveryHost asker, DiscoveryHost owner) {
+    return asker == owner
+        || asker.identityChanges == 0
+        || owner.identityChanges == 0
+        || (asker.agent != null
+            && asker.agent.members().stream()
+                .anyMatch(each -> each.identity().actor().equals(owner.machine.actor)));
+  }
+
   void update() {
     nowNanos = cluster.now();
     boolean isLossy = false;
@@ -269,6 +282,7 @@ final class DiscoveryTimeline {
         boolean wasLinked = pair.linked.holds();
         pair.linked.update(!network.isCutEitherWay(asker.index, owner.index));
         pair.unlinked.update(!pair.linked.holds());
+        pair.met.update(haveMet(asker, owner));
         // Since the last update, the link has returned, and only then has the owner fallen silent.
         boolean wasBrieflyHeard =
             !wasLinked && pair.linked.holds() && owner.cutChangesBeforeOutage > cutChanges;

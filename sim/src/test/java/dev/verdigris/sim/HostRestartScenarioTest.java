@@ -108,6 +108,25 @@ class HostRestartScenarioTest {
   }
 
   @Test
+  void instanceIsKeptAlthoughItsAgentReturnsAndStopsBeforeThisNodeHasLoadedIt() {
+    DiscoveryInstance row = add("row", Kind.ROW, 80);
+    start(true);
+    ring.subList(0, 4).forEach(each -> cluster.stop(each, false, () -> {}));
+    run(5);
+    cluster.crash(observer);
+    cluster.start(owner);
+    run(5);
+
+    cluster.start(observer);
+    cluster.stallStore(observer, Duration.ofSeconds(5), false); // so that it cannot catch up
+    run(1);
+    cluster.stop(owner, false, () -> {});
+    run(4);
+
+    assertStays(10, () -> serves(observer, row));
+  }
+
+  @Test
   void isolatedNodeKeepsItsLastKnownHostsAcrossARestart() {
     start(true);
     var _ = cluster.cut(List.of(observer), ring.subList(0, 4), true, true);

@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// What this node knows about one member or owner, which may be this node itself. Its
@@ -54,8 +55,8 @@ final class Owner {
   /// What the driver last received.
   @Nullable HostStatus host;
 
-  /// The status from this node's previous run. It applies to the instances that appear until the catalog is loaded.
-  @Nullable HostStatus stored;
+  /// How an instance stood before a starting node had loaded it; null once all are loaded, or if that is unknown.
+  @Nullable Function<String, Standing> standingBeforeLoad;
 
   Owner(ActorId actor, Moment now) {
     this.actor = actor;
@@ -64,11 +65,11 @@ final class Owner {
 
   /// Continues from the status of this node's previous run.
   void restore(HostStatus previous, Moment now) {
-    stored = previous;
     identity = previous.member();
     hasAnnounced = previous.bootId() != null;
     hasLeft = previous.hasLeft();
     HostStatus.Silence silence = previous.silence();
+    standingBeforeLoad = silence == null ? _ -> Standing.BACKED : silence::standingOf;
     if (silence == null) {
       outage = null;
     } else {
@@ -78,12 +79,8 @@ final class Owner {
     }
   }
 
-  /// Returns how an instance stood when this node's previous run ended, or null if that no longer applies.
   @Nullable Standing storedStanding(String instance) {
-    if (stored == null) {
-      return null;
-    }
-    return stored.silence() == null ? Standing.BACKED : stored.silence().standingOf(instance);
+    return standingBeforeLoad == null ? null : standingBeforeLoad.apply(instance);
   }
 
   HostStatus toHostStatus(Set<String> instances, Moment now) {

@@ -325,7 +325,7 @@ final class OwnerMonitor implements Sweep.Owners {
       owner(after, now).bootId = previous.bootId;
       owner(after, now).reboot = previous.reboot;
     }
-    previous.stored = null;
+    previous.standingBeforeLoad = null;
     if (after != null && !after.equals(self) && outage != null) {
       continueOutage(previous, outage, owner(after, now), now);
       previous.outage = Outage.unwitnessed(now);
@@ -477,7 +477,7 @@ final class OwnerMonitor implements Sweep.Owners {
       out.accept(new HealthEffect.StatusChanged(owner.actor, status));
     }
     if (settings.isServing()) {
-      owner.stored = null;
+      owner.standingBeforeLoad = null;
       publishHost(owner, evidence.instances(), now);
     }
   }
@@ -591,7 +591,7 @@ final class OwnerMonitor implements Sweep.Owners {
         return;
       }
       outage.end(owner.unsettled(log, now), id -> verdictOn(owner, id), member.generation(), now);
-      owner.stored = null;
+      owner.standingBeforeLoad = settings.isServing() ? null : _ -> HostStatus.Standing.BACKED;
       owner.restart.clear();
     }
     Set<String> unsettled = owner.unsettled(log, now);

@@ -24,7 +24,9 @@ final class LossFinder {
 
   /// Returns whether the drop of a table may turn out to be a [loss][#findLoss].
   boolean mayBeLost(String identity) {
-    return lineage.hasUnmarkedDrops() || lineage.hasRebuilds(identity) || lineage.wasDroppedUnrenamed(identity) && isRenamed(identity);
+    return lineage.hasUnmarkedDrops()
+        || lineage.hasRebuilds(identity)
+        || lineage.wasDroppedUnrenamed(identity) && isRenamed(identity);
   }
 
   /// Finds the rebuild that has left a table without any live identity: one node has replaced the

@@ -208,7 +208,9 @@ final class SplitFinder {
                 replacements().of(first.other()).stream()
                     .filter(next -> !lineage.wasDroppedUnrenamed(next.table()))
                     .filter(next -> next.lastCopy() != null)
-                    .map(next -> new Relation(first.table(), Kind.COPIED_TO, next.table(), "", null)));
+                    .map(
+                        next ->
+                            new Relation(first.table(), Kind.COPIED_TO, next.table(), "", null)));
   }
 
   /// Returns the copies of a table's rebuilds in place for which another node has used another identity,

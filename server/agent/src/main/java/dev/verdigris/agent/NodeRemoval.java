@@ -95,7 +95,9 @@ record NodeRemoval(ComponentSet components) {
       }
     }
     for (HostState host : components.hosts()) {
-      if (host.actor() != null && host.name().equalsIgnoreCase(nameOrActor)) {
+      // A node name that the catalog has lost may still have a certificate, which is found by that
+      // name.
+      if (host.actor() != null && host.name().contains(":") && host.name().equals(nameOrActor)) {
         return host.actor();
       }
     }

@@ -24,6 +24,7 @@ import dev.verdigris.healthprotocol.HealthEntry.Maintenance;
 import dev.verdigris.healthprotocol.HealthPacket;
 import dev.verdigris.healthprotocol.HealthProtocol;
 import dev.verdigris.healthprotocol.HostStatus;
+import dev.verdigris.healthprotocol.InstanceDirectory;
 import dev.verdigris.healthprotocol.OwnerStatus;
 import dev.verdigris.healthprotocol.ProbePlan;
 import dev.verdigris.memory.MemoryAccount;
@@ -530,6 +531,19 @@ public final class HealthTracker implements AutoCloseable {
                     .statusOf(node.actor())
                     .exceptions()
                     .containsValue(OwnerStatus.Verdict.DROPPED)));
+  }
+
+  /// Returns whether a host is unreachable from this node. After a start, that hides all its instances until
+  /// their ports have been tested.
+  public boolean hasUnreachableHost() {
+    return Objects.requireNonNull(call(() -> degraded.stream().anyMatch(this::isUnreachable)));
+  }
+
+  private boolean isUnreachable(String name) {
+    ActorId owner = directory.ownerOf(name);
+    return owner != null
+        && protocol().statusOf(owner).verdictOf(InstanceDirectory.HOST)
+            == OwnerStatus.Verdict.UNREACHABLE_FROM_HERE;
   }
 
   /// See [HealthProtocol#awaitsLogs].

@@ -29,7 +29,7 @@ final class HostList {
   static final int REMOVED_MAX = 4_096;
 
   /// This node.
-  record Self(Node node, ActorId actor, String bootId) {}
+  record Self(Node node, ActorId actor, NodeAddress gossipAddress, String bootId) {}
 
   private final Self self;
   private final Map<String, Host> previous;
@@ -70,16 +70,19 @@ final class HostList {
   /// Adds this node, unless the catalog has its row.
   void addSelf() {
     Node node = self.node();
+    obsolete.add(self.gossipAddress().expandedText());
     add(node.name(), self.actor(), canonical(node.address()), node.meta(), null);
   }
 
-  /// Adds the members that the catalog lacks. One whose row has been deleted keeps its name.
+  /// Adds the members that the catalog lacks. One whose row has been deleted keeps its name. A member that is
+  /// down gets no new row, because it is usually the former actor of a host that was replaced.
   void addMembers() {
     var earlier = new HashMap<@Nullable ActorId, Host>();
     var atAddress = new HashMap<NodeAddress, Identity>();
     for (Host each : previous.values()) {
       earlier.put(each.actor(), each);
-      if (each.status() != null && each.status().member() instanceof Identity identity) {
+      Identity identity = each.status() == null ? null : each.status().member();
+      if (identity != null) {
         atAddress.merge(identity.address(), identity, HostList::later);
       }
     }
@@ -96,10 +99,15 @@ final class HostList {
         keep(before == null ? previous.get(name) : before); // its verdict is on the way
       } else if (before != null && before.hasNodeName()) {
         add(before.name(), actor, before.address(), before.meta(), null);
-      } else {
+      } else if (before != null || previous.containsKey(name) || isRoutable(actor)) {
         add(name, actor, address.ipText(), Map.of(), null);
       }
     }
+  }
+
+  private boolean isRoutable(ActorId actor) {
+    HostStatus status = statuses.get(actor);
+    return status != null && State.of(status).isRoutable();
   }
 
   /// An outdated member list can have a former actor of a host as alive. Such an actor announces nothing.

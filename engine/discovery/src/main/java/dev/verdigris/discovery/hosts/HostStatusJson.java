@@ -33,18 +33,21 @@ record HostStatusJson(Moment now, long unixMillis) {
     if (status.bootId() != null) {
       json.put("boot_id", status.bootId());
     }
-    if (status.member() instanceof Identity member) {
+    Identity member = status.member();
+    if (member != null) {
       json.put("ip", HexFormat.of().formatHex(member.address().ip()));
       json.put("port", member.address().port());
       json.put("generation", member.generation().ntp64());
     }
-    if (status.silence() instanceof Silence silence) {
+    Silence silence = status.silence();
+    if (silence != null) {
       json.put("silent_since", toMillis(silence.since()));
       json.put("restart", convert(silence.restart(), this::toMillis));
       json.put("host", silence.host().name());
       json.put("exceptions", convert(silence.exceptions(), Standing::name));
     }
-    if (status.reboot() instanceof Reboot reboot) {
+    Reboot reboot = status.reboot();
+    if (reboot != null) {
       json.put("rebooted_at", toMillis(reboot.seenAt()));
       json.put("unconfirmed", reboot.unconfirmed().stream().sorted().toList());
     }

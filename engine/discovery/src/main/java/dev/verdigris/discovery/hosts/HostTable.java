@@ -57,14 +57,17 @@ public final class HostTable {
 
   private static Host toHost(
       Statement row, HostStatusJson json, ClusterId cluster, Map<ActorId, Identity> members) {
-    ActorId actor = row.columnText(1) instanceof String id ? ActorId.parse(id) : null;
+    String id = row.columnText(1);
+    ActorId actor = id == null ? null : ActorId.parse(id);
     State state = stateOf(row.requireText(3));
     long changedAtMillis = row.columnLong(4);
     boolean isLastKnown = row.columnLong(8) != 0;
     HostStatus status = null;
-    if (actor != null && row.columnText(11) instanceof String text) {
+    String text = row.columnText(11);
+    Identity member = actor == null ? null : members.get(actor);
+    if (actor != null && text != null) {
       status = json.read(text, actor, cluster);
-    } else if (state != State.REMOVED && members.get(actor) instanceof Identity member) {
+    } else if (state != State.REMOVED && member != null) {
       Standing standing = state == State.UNSUPERVISED ? Standing.BACKED : Standing.DROPPED;
       var silence = new Silence(json.toPast(changedAtMillis), Map.of(), standing, Map.of());
       status = statusOf(member, state, isLastKnown, silence);

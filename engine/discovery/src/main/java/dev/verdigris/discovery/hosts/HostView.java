@@ -156,7 +156,8 @@ public final class HostView implements AutoCloseable {
       Map<String, @Nullable CatalogHost> nodes,
       Map<ActorId, @Nullable HostStatus> judged,
       boolean isComplete) {
-    boolean hasChanged = merge(nodes, catalogHosts) | merge(judged, statuses);
+    boolean hasChanged = merge(nodes, catalogHosts);
+    hasChanged |= merge(judged, statuses);
     if (isComplete && (hasChanged || !isServing)) {
       isServing = true;
       wake.run();
@@ -234,7 +235,7 @@ public final class HostView implements AutoCloseable {
   }
 
   private HostList.Self self() {
-    return new HostList.Self(localNode.get(), node.actor(), node.bootId());
+    return new HostList.Self(localNode.get(), node.actor(), node.gossipAddress(), node.bootId());
   }
 
   private void setHosts(Map<String, Host> next) {

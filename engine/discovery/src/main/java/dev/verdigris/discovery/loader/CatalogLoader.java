@@ -52,7 +52,7 @@ public final class CatalogLoader implements AutoCloseable {
   /// members gradually, and would otherwise report the missing ones as failed.
   private static final Duration MEMBERS_WAIT_MAX = Duration.ofSeconds(2);
 
-  /// How long a node that has restarted waits for evidence that its own instances work, and for the
+  /// How long a node that has restarted waits for evidence that its own instances work, for its first tests, and for the
   /// results that its peers have announced but not stored. It would otherwise begin with wrong answers.
   private static final Duration EVIDENCE_WAIT_MAX = Duration.ofSeconds(1);
 
@@ -259,7 +259,9 @@ public final class CatalogLoader implements AutoCloseable {
       return;
     }
     if (waitedNanos <= EVIDENCE_WAIT_MAX.toNanos()
-        && (health.awaitsOwnEvidence() || (node.isCaughtUp() && health.awaitsLogs()))) {
+        && (health.awaitsOwnEvidence()
+            || health.hasUnreachableHost()
+            || (node.isCaughtUp() && health.awaitsLogs()))) {
       var _ = worker.schedule(EVIDENCE_POLL_INTERVAL, this::startServingIfInformed);
     } else {
       isAnnounced = true;

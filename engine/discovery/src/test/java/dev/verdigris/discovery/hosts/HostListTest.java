@@ -25,7 +25,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class HostListTest {
   private static final HostList.Self SELF =
-      new HostList.Self(Node.of("self", "10.0.0.1"), new ActorId(9, 9), "boot");
+      new HostList.Self(
+          Node.of("self", "10.0.0.1"),
+          new ActorId(9, 9),
+          NodeAddress.of(new byte[] {10, 0, 0, 1}, 8787),
+          "boot");
   private static final ActorId ACTOR = new ActorId(1, 1);
   private static final String ADDRESS = "10.0.0.5:8787";
   private static final CatalogHost WEB = new CatalogHost(Node.of("web", "10.0.0.5"), ACTOR, null);
@@ -77,6 +81,7 @@ class HostListTest {
 
   @Test
   void memberThatHasNoVerdictYetChangesNoRow() {
+    update(List.of(), List.of(member(Liveness.ALIVE, 1)));
     statuses = judged(Verdict.DROPPED);
     update(List.of(), List.of(member(Liveness.DOWN, 1)));
     Map<String, Host> before = hosts;
@@ -105,6 +110,7 @@ class HostListTest {
   @ValueSource(booleans = {true, false})
   void formerActorFromAnOutdatedMemberListChangesNoRow(boolean hasCatalog) {
     List<CatalogHost> catalog = hasCatalog ? List.of(WEB) : List.of();
+    update(catalog, List.of(member(Liveness.ALIVE, 1)));
     MemberView current = member(Liveness.DOWN, 1);
     Identity identity = current.identity();
     var former =
@@ -121,6 +127,32 @@ class HostListTest {
     update(catalog, List.of(new MemberView(former, 0, Liveness.ALIVE, List.of(), null)));
 
     assertThat(hosts).isEqualTo(before);
+  }
+
+  @Test
+  void hostThatIsReplacedAtAnotherAddressHasOneRow() {
+    var successor = new CatalogHost(Node.of("web", "10.0.0.6"), new ActorId(2, 2), null);
+    update(List.of(WEB), List.of(member(Liveness.ALIVE, 1)));
+
+    statuses = judged(Verdict.DROPPED);
+    update(List.of(successor), List.of(member(Liveness.DOWN, 1)));
+    update(List.of(successor), List.of(member(Liveness.DOWN, 1)));
+
+    assertThat(hosts).containsOnlyKeys("web");
+  }
+
+  @Test
+  void startingNodeThatHasGotANameDropsTheRowOfItsAddress() {
+    Node unnamed = SELF.node().withName("10.0.0.1:8787");
+    var before = new HostList.Self(unnamed, ACTOR, SELF.gossipAddress(), "");
+    var first = new HostList(before, Map.of(), Map.of(), List.of(), 1);
+    first.addSelf();
+
+    var second = new HostList(SELF, first.build(), Map.of(), List.of(), 2);
+    second.addSelf();
+    second.addRemoved(List.of(), true);
+
+    assertThat(second.build()).containsOnlyKeys("self");
   }
 
   @Test

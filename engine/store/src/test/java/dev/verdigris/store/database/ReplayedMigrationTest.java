@@ -342,7 +342,10 @@ class ReplayedMigrationTest {
   void replayThatGivesUpItsCopyLosesNoRowOfTheCluster(MigrationUnit first) {
     migrate(a, first, createAndRebuild(RebuildOrder.RENAME_LAST));
     run(a, "INSERT INTO t VALUES (1, 'a')");
-    migrate(b, MigrationUnit.STATEMENT, List.of(List.of(CREATE, "CREATE TABLE new_t(" + COLUMNS + ")", "DROP TABLE new_t")));
+    migrate(
+        b,
+        MigrationUnit.STATEMENT,
+        List.of(List.of(CREATE, "CREATE TABLE new_t(" + COLUMNS + ")", "DROP TABLE new_t")));
 
     assertOnAll(ROWS, "1,a");
     assertOnAll(TABLES, "t");
@@ -354,7 +357,10 @@ class ReplayedMigrationTest {
     migrate(a, first, createAndRebuild(RebuildOrder.RENAME_LAST));
     run(a, "INSERT INTO t VALUES (1, 'a')");
     List<Changeset> attempt =
-        migrate(b, MigrationUnit.STATEMENT, List.of(List.of(CREATE, "CREATE TABLE new_t(" + COLUMNS + ")", "DROP TABLE new_t")));
+        migrate(
+            b,
+            MigrationUnit.STATEMENT,
+            List.of(List.of(CREATE, "CREATE TABLE new_t(" + COLUMNS + ")", "DROP TABLE new_t")));
     if (arrivesBetween) {
       a.apply(attempt);
     }
