@@ -12,6 +12,7 @@ import dev.verdigris.protocol.GcHorizon;
 import dev.verdigris.protocol.SyncState;
 import dev.verdigris.protocol.TombstoneGcState;
 import dev.verdigris.time.Moment;
+import java.time.Duration;
 import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -54,6 +55,7 @@ class SyncInvariantsTest {
     GcHorizon horizon = GcHorizon.EMPTY.with(PEER, 1);
     var collector = new PeerState(PEER, PeerState.Groups.ALL, empty, horizon, true, true);
     gate.admits(collector, empty, Moment.START, _ -> {});
+    gate.admits(collector, empty, Moment.START.plus(Duration.ofMinutes(1)), _ -> {});
 
     assertViolated(() -> checkClient(0), "compares keys");
   }
