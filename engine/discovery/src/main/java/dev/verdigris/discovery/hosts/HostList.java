@@ -134,7 +134,7 @@ final class HostList {
     for (Host each : previous.values()) {
       if (next.containsKey(each.name())
           || obsolete.contains(each.name())
-          || (!each.hasNodeName() && named.contains(each.actor()))) {
+          || (!each.hasNodeName() && named.contains(each.isSelf() ? self.actor() : each.actor()))) {
         continue;
       }
       if (listed.contains(each.actor())) { // renamed, so the actor and the address are still in use

@@ -141,9 +141,10 @@ class HostListTest {
     assertThat(hosts).containsOnlyKeys("web");
   }
 
-  @Test
-  void startingNodeThatHasGotANameDropsTheRowOfItsAddress() {
-    Node unnamed = SELF.node().withName("10.0.0.1:8787");
+  @ParameterizedTest
+  @ValueSource(strings = {"10.0.0.1:8787", "127.0.0.1:8787"})
+  void startingNodeThatHasGotANameDropsTheRowOfItsAddress(String formerAddress) {
+    Node unnamed = SELF.node().withName(formerAddress);
     var before = new HostList.Self(unnamed, ACTOR, SELF.gossipAddress(), "");
     var first = new HostList(before, Map.of(), Map.of(), List.of(), 1);
     first.addSelf();
