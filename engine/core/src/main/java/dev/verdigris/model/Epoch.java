@@ -50,6 +50,25 @@ public record Epoch(ActorId actor, long id, long first, long last) {
     return Math.min(seconds, VALUE_MAX >>> RANDOM_BITS) << RANDOM_BITS | (random & RANDOM_MASK);
   }
 
+  /// Returns the Unix time at which the run started, or a little later.
+  public long startSeconds() {
+    return id >>> RANDOM_BITS;
+  }
+
+  /// Returns the [start][#startSeconds] of the first epoch that reuses a version, or `Long.MAX_VALUE` if none does.
+  ///
+  /// @param epochs those of one actor, in ID order
+  public static long firstForkSeconds(List<Epoch> epochs) {
+    long reached = 0;
+    for (Epoch epoch : epochs) {
+      if (epoch.first() <= reached) {
+        return epoch.startSeconds();
+      }
+      reached = Math.max(reached, epoch.last());
+    }
+    return Long.MAX_VALUE;
+  }
+
   /// Returns the versions that may denote more than one transaction.
   ///
   /// Within one database, each epoch starts above the end of all earlier ones. The versions of an

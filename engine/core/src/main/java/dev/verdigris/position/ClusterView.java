@@ -1,6 +1,5 @@
 package dev.verdigris.position;
 
-import dev.verdigris.model.ActorId;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.Peer;
 import java.util.List;
@@ -18,8 +17,8 @@ public interface ClusterView {
   /// Returns the identities of the live members.
   List<Identity> liveIdentities();
 
-  /// Returns whether a member is down, no node has taken its address, and no operator has removed it.
-  boolean mayReturn(ActorId member);
+  /// Returns the members that are down, whose address no node has taken, and that no operator has removed.
+  List<Identity> absentMembers();
 
   /// Returns whether this node has just started and has not found its peers yet.
   boolean isJoining();

@@ -5,6 +5,7 @@ import dev.verdigris.model.ActorGroup;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorRecord;
 import dev.verdigris.model.ActorVersions;
+import dev.verdigris.model.Epoch;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.ProgressBody;
@@ -77,10 +78,10 @@ final class RecoveryBarriers {
     return barrier.hasPassed;
   }
 
-  /// Returns whether [#hasPassed] has just returned false only because the forked actor is down.
+  /// Returns whether [#hasPassed] has just returned false only because a copy of the writer may be down.
   boolean awaitsOnlyWriter(ActorId forked) {
     Barrier barrier = barriers.get(forked);
-    return barrier != null && barrier.hasPassedAmongLive && cluster.mayReturn(forked);
+    return barrier != null && barrier.hasPassedAmongLive && isWriterAbsent(forked);
   }
 
   void tick() {
@@ -114,7 +115,21 @@ final class RecoveryBarriers {
             && !cluster.isJoining()
             && !cluster.isIsolated();
     // The writer may have the only copy, and is down for a moment while it becomes a new actor.
-    barrier.hasPassed = barrier.hasPassedAmongLive && !cluster.mayReturn(forked);
+    barrier.hasPassed = barrier.hasPassedAmongLive && !isWriterAbsent(forked);
+  }
+
+  /// Each copy of the writer continues as a new actor, which nothing links to the forked one. So any
+  /// member counts that may have begun after the fork.
+  private boolean isWriterAbsent(ActorId forked) {
+    long forkedAt = Epoch.firstForkSeconds(List.copyOf(forks.epochs(forked)));
+    return cluster.absentMembers().stream()
+        .anyMatch(member -> member.actor().equals(forked) || mayHaveBegunSince(member, forkedAt));
+  }
+
+  private boolean mayHaveBegunSince(Identity member, long unixSeconds) {
+    return member.generation().unixSeconds() >= unixSeconds
+        && forks.epochs(member.actor()).stream()
+            .allMatch(epoch -> epoch.startSeconds() >= unixSeconds);
   }
 
   private void askNext(List<Identity> awaited, ActorId forked, Barrier barrier) {

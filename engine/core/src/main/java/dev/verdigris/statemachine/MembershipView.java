@@ -38,11 +38,12 @@ record MembershipView(Swim swim, RemovalTracker removals, CatchUpTracker catchUp
   }
 
   @Override
-  public boolean mayReturn(ActorId member) {
-    return !removals.isRemoved(member)
-        && swim.members().stream()
-            .map(MemberView::identity)
-            .anyMatch(known -> known.actor().equals(member) && !isInUse(known.address()));
+  public List<Identity> absentMembers() {
+    return swim.members().stream()
+        .filter(member -> !member.liveness().isActive())
+        .map(MemberView::identity)
+        .filter(member -> !removals.isRemoved(member.actor()) && !isInUse(member.address()))
+        .toList();
   }
 
   private boolean isInUse(NodeAddress address) {
@@ -65,6 +66,7 @@ record MembershipView(Swim swim, RemovalTracker removals, CatchUpTracker catchUp
 
   /// Returns whether an actor is not a live member, and is not expected to become one again.
   boolean hasDeparted(ActorId actor) {
-    return !mayReturn(actor) && peers().stream().noneMatch(peer -> peer.actor().equals(actor));
+    return absentMembers().stream().noneMatch(member -> member.actor().equals(actor))
+        && peers().stream().noneMatch(peer -> peer.actor().equals(actor));
   }
 }

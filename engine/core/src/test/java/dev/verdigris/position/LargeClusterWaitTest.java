@@ -169,7 +169,7 @@ class LargeClusterWaitTest {
     void perform(Effect effect) {
       if (effect instanceof Effect.WaitEnded ended) {
         results.add(ended);
-      } else if (effect instanceof Effect.Send(var address, Message.Progress message)) {
+      } else if (effect instanceof Effect.Send(var address, Message.Progress message, _)) {
         Node to = nodes.get(address.port() - 1);
         dialed.add(to.index);
         if (!isCut.test(index, to.index)) {
@@ -205,8 +205,8 @@ class LargeClusterWaitTest {
     }
 
     @Override
-    public boolean mayReturn(ActorId member) {
-      return false;
+    public List<Identity> absentMembers() {
+      return List.of();
     }
 
     @Override

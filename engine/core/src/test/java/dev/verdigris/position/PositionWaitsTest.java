@@ -37,6 +37,8 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Drives the waits of one node. Every message passes through the codec.
 class PositionWaitsTest {
@@ -59,7 +61,7 @@ class PositionWaitsTest {
   private final PositionWaits waits =
       new PositionWaits(new Cluster(), versions, provisional, forks);
   private final List<Effect> effects = new ArrayList<>();
-  private boolean mayReturn;
+  private final List<Identity> absent = new ArrayList<>();
 
   @Test
   void positionNeedsItsEpochAndAllEarlierVersionsOfThatEpoch() {
@@ -116,8 +118,7 @@ class PositionWaitsTest {
   @Test
   void whileAForkedWriterIsDownItsPositionIsAcknowledgedOnlyToLiveMembers() {
     storeRecoveredFork();
-    members.removeFirst();
-    mayReturn = true;
+    absent.add(members.removeFirst());
     var position = new Position(WRITER, EPOCH, 1);
     waits.begin(1, new WaitGoal.Applied(List.of(position)), effects::add);
     receive(1, new ProgressBody.AckRequest(List.of(position)));
@@ -133,6 +134,28 @@ class PositionWaitsTest {
         .filteredOn(Effect.Send.class::isInstance)
         .containsExactly(new Effect.Send(identity(2).address(), ack));
     assertThat(ended()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1000, false", "10, true"})
+  void contestedPositionWaitsForAnAbsentMemberOnlyIfThatMayBeACopyOfTheWriter(
+      long startSeconds, boolean isServed) {
+    long forkEpoch =
+        Epoch.nextId(EPOCH, Timestamp.ofUnixNanos(Duration.ofSeconds(500).toNanos()), 1);
+    learn(new Epoch(WRITER, EPOCH, 1, 1));
+    learn(new Epoch(WRITER, forkEpoch, 1, 1));
+    storeAndReissue(1);
+    Identity other = identity(3);
+    Timestamp start = Timestamp.ofUnixNanos(Duration.ofSeconds(startSeconds).toNanos());
+    absent.add(new Identity(other.actor(), other.address(), start, other.cluster()));
+    waits.begin(1, new WaitGoal.Applied(List.of(new Position(WRITER, forkEpoch, 1))), effects::add);
+    tick();
+
+    receive(1, new ProgressBody.RecoveryReport(WRITER, 1, new TreeMap<>()));
+    receive(2, new ProgressBody.RecoveryReport(WRITER, 1, new TreeMap<>()));
+    tick();
+
+    assertThat(ended()).hasSize(isServed ? 1 : 0);
   }
 
   private void storeRecoveredFork() {
@@ -351,7 +374,7 @@ class PositionWaitsTest {
   private List<ProgressBody> sent() {
     var bodies = new ArrayList<ProgressBody>();
     for (Effect effect : effects) {
-      if (effect instanceof Effect.Send(_, Message.Progress message)) {
+      if (effect instanceof Effect.Send(_, Message.Progress message, _)) {
         bodies.add(roundTrip(message));
       }
     }
@@ -394,8 +417,8 @@ class PositionWaitsTest {
     }
 
     @Override
-    public boolean mayReturn(ActorId member) {
-      return mayReturn;
+    public List<Identity> absentMembers() {
+      return absent;
     }
 
     @Override
