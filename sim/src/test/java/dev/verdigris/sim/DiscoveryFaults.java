@@ -94,6 +94,10 @@ final class DiscoveryFaults {
 
   /// Starts the agents, and registers instances of random kinds.
   void populate() {
+    populate(false);
+  }
+
+  void populate(boolean haveAllDiscovery) {
     cluster.checkDurationMax = Duration.ofMillis(random.nextBoolean() ? 5 : 400);
     double loss = random.nextInt(3) == 0 ? random.nextDouble(0.02) : 0;
     RandomGenerator rows = cluster.world.seededRandom.stream("rows");
@@ -106,7 +110,7 @@ final class DiscoveryFaults {
         };
     for (DiscoveryHost host : cluster.hosts) {
       host.loss = loss;
-      host.hasDiscovery = host.index < withDiscovery;
+      host.hasDiscovery = haveAllDiscovery || host.index < withDiscovery;
       if (!host.hasDiscovery) {
         cluster.after(between(0, 1), () -> cluster.start(host));
         continue;

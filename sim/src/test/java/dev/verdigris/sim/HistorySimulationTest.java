@@ -40,7 +40,7 @@ class HistorySimulationTest {
     try (var cluster = new DiscoveryCluster(3 + (int) (seed % 3), seed)) {
       var clients = new DiscoveryClients(cluster);
       var faults = new DiscoveryFaults(cluster, clients, 3);
-      faults.populate();
+      faults.populate(true);
       clients.startHeartbeats();
       cluster.after(
           Duration.ofSeconds(15), () -> faults.schedule(12, FAULTS_BEGIN_WITHIN, Duration.ZERO));

@@ -121,7 +121,7 @@ class HostRestartScenarioTest {
     cluster.stallStore(observer, Duration.ofSeconds(5), false); // so that it cannot catch up
     run(1);
     cluster.stop(owner, false, () -> {});
-    run(4);
+    run(5); // It serves when its database responds again.
 
     assertStays(10, () -> serves(observer, row));
   }
