@@ -37,7 +37,7 @@ public final class LagTracker {
   private @Nullable Moment comparedAt;
 
   private static final class ActorLag {
-    Moment since;
+    final KnownSince known = new KnownSince();
 
     /// When a missing version was last pushed, offered or stored.
     Moment offeredAt;
@@ -52,7 +52,6 @@ public final class LagTracker {
     @Nullable Timestamp lastFetchedTimestamp;
 
     ActorLag(Moment now) {
-      since = now;
       offeredAt = now;
       reportedAt = now;
     }
@@ -80,7 +79,9 @@ public final class LagTracker {
   private void recordOffer(ActorId actor, Moment now) {
     ActorLag entry = behind.get(actor);
     if (entry != null) {
-      entry.since = isLost(entry) ? now : entry.since;
+      if (isLost(entry)) {
+        entry.known.restart(now);
+      }
       entry.offeredAt = now;
     }
   }
@@ -98,6 +99,7 @@ public final class LagTracker {
       if (entry != null && !entry.reportedHead.isAfter(version)) {
         entry.reportedHead = version;
         entry.reportedAt = now;
+        entry.known.add(version, now);
       }
     }
   }
@@ -138,10 +140,25 @@ public final class LagTracker {
     ActorLag entry = behind.get(actor);
     recordOffer(actor, now);
     if (!actorVersions.isComplete()) {
-      getOrCreateEntry(actor, now);
+      entry = getOrCreateEntry(actor, now);
     } else if (entry != null && !entry.reportedHead.isAfter(actorVersions.head())) {
       behind.remove(actor);
+      return;
     }
+    if (entry != null) {
+      entry.known.add(actorVersions.head(), now);
+      entry.known.removeBefore(firstMissing(actorVersions));
+    }
+  }
+
+  private static long firstMissing(ActorVersions versions) {
+    long first = versions.head().value() + 1;
+    if (!versions.gaps().isEmpty()) {
+      first = versions.gaps().ranges().getFirst().first();
+    }
+    return versions.partials().isEmpty()
+        ? first
+        : Math.min(first, versions.partials().firstKey().value());
   }
 
   private @Nullable ActorLag getOrCreateEntry(ActorId actor, Moment now) {
@@ -175,7 +192,7 @@ public final class LagTracker {
       if (isLost(entry)) {
         continue;
       }
-      if (now.since(entry.since).compareTo(grace) >= 0) {
+      if (entry.known.oldestAge(now).compareTo(grace) >= 0) {
         return false;
       }
       isBehind = true;
@@ -200,9 +217,10 @@ public final class LagTracker {
     return new LagView(actors);
   }
 
-  /// Until sync has fetched something, the only measure is the time since the lag was noticed.
+  /// Returns the age of the oldest missing version. Until sync has fetched something, the only measure is the
+  /// time since this node learned of it.
   private Duration age(ActorLag entry, Moment now) {
-    Duration known = now.since(entry.since);
+    Duration known = entry.known.oldestAge(now);
     if (entry.lastFetchedTimestamp == null) {
       return known;
     }

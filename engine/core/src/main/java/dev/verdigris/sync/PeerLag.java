@@ -2,6 +2,7 @@ package dev.verdigris.sync;
 
 import dev.verdigris.model.ActorGroup;
 import dev.verdigris.model.ActorId;
+import dev.verdigris.model.ActorRecord;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.protocol.SyncState;
@@ -10,12 +11,14 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /// Tracks how far each peer is behind this node, based on the state that it sent in the last
 /// outgoing sync. Not thread-safe.
 public final class PeerLag {
   static final int PEERS_MAX = 1 << 14;
 
+  private static final int WATCHED_ACTORS_MAX = 8;
   private static final Duration REPORT_TTL = Duration.ofDays(2);
 
   private final CachedSyncState localState;
@@ -23,16 +26,16 @@ public final class PeerLag {
   /// Ordered by the time of the last report. The oldest is evicted at the limit or after [#REPORT_TTL].
   private final LinkedHashMap<ActorId, Report> peers = new LinkedHashMap<>();
 
-  /// @param since when the peer's current period of lag was first observed or, if it is not behind,
-  ///     the time of its report
-  private record Report(long versions, Moment since, Moment at) {
+  /// @param since when the peer was first seen to lack `oldest` or, if it is not behind, the time of its report
+  /// @param oldest the last version that it then lacked, for some actors
+  private record Report(long versions, Moment since, Map<ActorId, Long> oldest, Moment at) {
     Behind behindAt(Moment now) {
       return new Behind(versions, versions == 0 ? Duration.ZERO : now.since(since), now.since(at));
     }
   }
 
   /// @param versions the number of versions that were complete on this node but not on the peer
-  /// @param age how long the peer has been continuously behind; zero if it was not behind
+  /// @param age how long the peer has been seen to lack the same versions; zero if it was not behind
   /// @param reportAge the time since the peer sent its state
   public record Behind(long versions, Duration age, Duration reportAge) {}
 
@@ -44,35 +47,44 @@ public final class PeerLag {
   ///
   /// @param groups those of which `remote` has all actors; the others were equal
   public void onPeerState(ActorId peer, SyncState remote, List<ActorGroup> groups, Moment now) {
-    long versions =
-        groups.stream()
-            .flatMap(localState.records()::stream)
-            .mapToLong(
-                local ->
-                    missing(
-                        local.versions(),
-                        remote.actors().getOrDefault(local.actor(), ActorVersions.EMPTY)))
-            .sum();
-    record(peer, versions, now);
+    Report before = peers.get(peer);
+    boolean lacksOldest = false;
+    long versions = 0;
+    var latest = new TreeMap<ActorId, Long>();
+    for (ActorRecord local : groups.stream().flatMap(localState.records()::stream).toList()) {
+      RangeSet missing =
+          missing(
+              local.versions(), remote.actors().getOrDefault(local.actor(), ActorVersions.EMPTY));
+      if (!missing.isEmpty()) {
+        versions += missing.count();
+        lacksOldest |=
+            before != null
+                && missing.ranges().getFirst().first()
+                    <= before.oldest().getOrDefault(local.actor(), 0L);
+        if (latest.size() < WATCHED_ACTORS_MAX) {
+          latest.put(local.actor(), missing.ranges().getLast().last());
+        }
+      }
+    }
+    record(
+        peer,
+        before != null && lacksOldest
+            ? new Report(versions, before.since(), before.oldest(), now)
+            : new Report(versions, now, latest, now));
   }
 
-  private static long missing(ActorVersions local, ActorVersions remote) {
-    if (local.isComplete() && remote.isComplete()) {
-      return Math.max(0, local.head().value() - remote.head().value());
-    }
-    RangeSet missing = local.completeVersions().minus(remote.completeVersions());
-    return missing.count();
+  private static RangeSet missing(ActorVersions local, ActorVersions remote) {
+    return local.completeVersions().minus(remote.completeVersions());
   }
 
   /// Records that a peer's state equals the local one.
   public void onEqualState(ActorId peer, Moment now) {
-    record(peer, 0, now);
+    record(peer, new Report(0, now, Map.of(), now));
   }
 
-  private void record(ActorId peer, long versions, Moment now) {
-    Report before = peers.remove(peer);
-    Moment since = before == null || before.versions() == 0 || versions == 0 ? now : before.since();
-    peers.put(peer, new Report(versions, since, now));
+  private void record(ActorId peer, Report report) {
+    Moment now = report.at();
+    peers.putLast(peer, report);
     while (peers.size() > PEERS_MAX
         || now.since(peers.firstEntry().getValue().at()).compareTo(REPORT_TTL) > 0) {
       peers.pollFirstEntry();

@@ -113,6 +113,17 @@ class LagTrackerTest {
   }
 
   @Test
+  void ageIsThatOfTheOldestMissingVersionWhileAWriterStaysAhead() {
+    for (int version = 1; version <= 600; version++) {
+      peerReports(A, version);
+      store(A, Math.max(0, version - 20), RangeSet.EMPTY);
+      advance(Duration.ofSeconds(1));
+    }
+
+    assertThat(lag.view(now).age()).isBetween(Duration.ofSeconds(20), Duration.ofSeconds(23));
+  }
+
+  @Test
   void ageReflectsTimestampOfLastFetchedChangeset() {
     peerReports(A, 1_000);
     advance(Duration.ofSeconds(1));

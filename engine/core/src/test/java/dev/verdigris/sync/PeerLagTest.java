@@ -77,6 +77,18 @@ class PeerLagTest {
   }
 
   @Test
+  void peerThatAlwaysLacksOnlyTheLatestVersionHasNoGrowingLag() {
+    for (int head = 11; head < 100; head++) {
+      now = now.plus(Duration.ofSeconds(1));
+      versionVector.update(A, actorVersions(head, RangeSet.EMPTY));
+      peerReports(
+          Map.of(A, actorVersions(head - 1, RangeSet.EMPTY), B, actorVersions(5, RangeSet.EMPTY)));
+    }
+
+    assertThat(lagOf(PEER)).contains(new Behind(1, Duration.ZERO, Duration.ZERO));
+  }
+
+  @Test
   void ageMeasuresContinuousPeerLag() {
     peerReports(Map.of());
     now = now.plus(Duration.ofSeconds(20));
