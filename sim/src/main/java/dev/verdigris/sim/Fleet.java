@@ -43,6 +43,11 @@ public final class Fleet {
   /// Hosts with a shorter round-trip time are in one latency zone.
   private static final long NEAR_NANOS = Duration.ofMillis(6).toNanos();
 
+  /// A real node imports about 10 MB per second.
+  private static final Duration IMPORT_INTERVAL = Duration.ofMillis(100);
+
+  private static final Duration LOOP_INTERVAL = Duration.ofMillis(20);
+
   private static final Duration REJOIN_AFTER = Duration.ofSeconds(5);
   private static final Duration FLAP_MIN = Duration.ofSeconds(1);
   private static final Duration FLAP_MAX = Duration.ofSeconds(4);
@@ -110,6 +115,7 @@ public final class Fleet {
     observer.attach(world);
     connections = world.network.modelConnections();
     world.network.setConditions(world.network.conditions().withLoss(config.faultConfig().loss()));
+    world.network.setBandwidth(config.bulk().bandwidth());
     rows = Collections.nCopies(config.load().rows(), Workload.Sql.of("INSERT"));
   }
 
@@ -139,6 +145,7 @@ public final class Fleet {
             ? load.minDuration()
             : load.workloadDuration();
     injectFaults(workloadDuration);
+    writeBulkData(workloadDuration);
     long start = world.schedule.elapsedNanos();
     write(load.workloadDuration(), load.messages(), true);
     advance(workloadDuration);
@@ -275,19 +282,35 @@ public final class Fleet {
     for (int i = 0; i < count; i++) {
       int message = measured ? i : config.load().messages() + i;
       SimHost host = writerOrder.get(i % writerOrder.size());
-      schedule(time.toNanos() * i / Math.max(1, count), () -> write(host, message));
+      schedule(time.toNanos() * i / Math.max(1, count), () -> write(host, message, rows));
     }
+  }
+
+  private void writeBulkData(Duration time) {
+    FleetConfig.Bulk bulk = config.bulk();
+    List<SimHost> writers = shuffled(seededRandom.stream("bulk writers"));
+    for (int i = 0; i < bulk.importedMegabytes(); i++) {
+      writeUnmeasured(
+          IMPORT_INTERVAL.toNanos() * i, writers.getFirst(), TransactionArchive.ROWS_PER_MEGABYTE);
+    }
+    for (long at = 0; bulk.loopRows() > 0 && at < time.toNanos(); at += LOOP_INTERVAL.toNanos()) {
+      writeUnmeasured(at, writers.getLast(), bulk.loopRows());
+    }
+  }
+
+  private void writeUnmeasured(long afterNanos, SimHost host, int rowCount) {
+    schedule(afterNanos, () -> write(host, -1, Collections.nCopies(rowCount, rows.getFirst())));
   }
 
   private void schedule(long afterNanos, Runnable action) {
     world.schedule.after(Duration.ofNanos(afterNanos), action);
   }
 
-  private void write(SimHost host, int message) {
+  private void write(SimHost host, int message, List<Workload.Sql> statements) {
     SimProcess process = host.process();
     if (process != null) {
       observer.submitted(host, message);
-      process.transact(rows);
+      process.transact(statements);
     }
   }
 

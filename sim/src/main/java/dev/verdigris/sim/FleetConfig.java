@@ -1,6 +1,7 @@
 package dev.verdigris.sim;
 
 import dev.verdigris.sim.fault.Fault;
+import dev.verdigris.sim.network.Bandwidth;
 import dev.verdigris.sim.network.GeoLatency;
 import dev.verdigris.sim.network.LatencyModel;
 import dev.verdigris.sim.network.UniformLatency;
@@ -20,13 +21,15 @@ import java.util.TreeSet;
 /// @param node the configuration of each node that runs the production protocols
 /// @param load the write workload
 /// @param faultConfig the faults to inject
+/// @param bulk the bandwidth, and the writes that compete with the measured ones for it
 public record FleetConfig(
     int nodes,
     Map map,
     Protocol protocol,
     ProtocolConfig node,
     Load load,
-    FaultConfig faultConfig) {
+    FaultConfig faultConfig,
+    Bulk bulk) {
   public static final int NODES_MAX = 10_000;
 
   /// The latency model between nodes.
@@ -126,6 +129,19 @@ public record FleetConfig(
     }
   }
 
+  /// Bulk data that two nodes write from the start of the measurement.
+  ///
+  /// @param importedMegabytes the size of an import, in transactions of 1 MB
+  /// @param loopRows the rows that a write loop commits 50 times a second
+  public record Bulk(Bandwidth bandwidth, int importedMegabytes, int loopRows) {
+    public static final Bulk NONE = new Bulk(Bandwidth.UNLIMITED, 0, 0);
+
+    public Bulk {
+      require(importedMegabytes >= 0, "importedMegabytes");
+      require(loopRows >= 0, "loopRows");
+    }
+  }
+
   /// The faults to inject.
   ///
   /// @param loss the fraction of packets lost, at least 0 and less than 1
@@ -187,7 +203,8 @@ public record FleetConfig(
         Protocol.OURS,
         ProtocolConfig.DEFAULT,
         Load.of(200, nodes),
-        FaultConfig.NONE);
+        FaultConfig.NONE,
+        Bulk.NONE);
   }
 
   public FleetConfig {
@@ -202,22 +219,26 @@ public record FleetConfig(
   }
 
   public FleetConfig on(Map other) {
-    return new FleetConfig(nodes, other, protocol, node, load, faultConfig);
+    return new FleetConfig(nodes, other, protocol, node, load, faultConfig, bulk);
   }
 
   public FleetConfig with(Protocol other) {
-    return new FleetConfig(nodes, map, other, node, load, faultConfig);
+    return new FleetConfig(nodes, map, other, node, load, faultConfig, bulk);
   }
 
   public FleetConfig with(ProtocolConfig other) {
-    return new FleetConfig(nodes, map, protocol, other, load, faultConfig);
+    return new FleetConfig(nodes, map, protocol, other, load, faultConfig, bulk);
   }
 
   public FleetConfig with(Load other) {
-    return new FleetConfig(nodes, map, protocol, node, other, faultConfig);
+    return new FleetConfig(nodes, map, protocol, node, other, faultConfig, bulk);
   }
 
   public FleetConfig with(FaultConfig other) {
-    return new FleetConfig(nodes, map, protocol, node, load, other);
+    return new FleetConfig(nodes, map, protocol, node, load, other, bulk);
+  }
+
+  public FleetConfig with(Bulk other) {
+    return new FleetConfig(nodes, map, protocol, node, load, faultConfig, other);
   }
 }

@@ -3,6 +3,7 @@ package dev.verdigris.sim;
 import dev.verdigris.sim.FleetConfig.FaultConfig;
 import dev.verdigris.sim.FleetConfig.Load;
 import dev.verdigris.sim.FleetConfig.Map;
+import dev.verdigris.sim.network.Bandwidth;
 import dev.verdigris.swim.SwimConfig;
 import java.time.Duration;
 import java.util.Locale;
@@ -32,6 +33,11 @@ public enum Scenario {
       FleetConfig.geo19(200)
           .with(Load.of(4, 50).withRows(10_000))
           .with(FaultConfig.NONE.withFlapping(100).withCrash(0.5, 1))),
+  /// Measures small changes while one node imports 60 MB and another rewrites 200 rows in a loop. Each node
+  /// sends at most 50 Mbit/s.
+  IMPORT(
+      FleetConfig.geo19(800)
+          .with(new FleetConfig.Bulk(new Bandwidth(50_000_000, Duration.ofMillis(200)), 60, 200))),
 
   /// A year of a fleet whose hosts are replaced daily. [AgeingFleet] runs it, and has no use for the configuration.
   AGEING(FleetConfig.geo19(12));
@@ -52,6 +58,7 @@ public enum Scenario {
     return switch (this) {
       case STEADY, GLOMERS, DETECTION, AGEING -> null;
       case CRASH, STORM -> run.with(FaultConfig.loss(run.faultConfig().loss()));
+      case IMPORT -> run.with(new FleetConfig.Bulk(run.bulk().bandwidth(), 0, 0));
       case FALSE_ALARMS -> run.with(run.node().with(SwimConfig.PLAIN));
     };
   }

@@ -11,6 +11,7 @@ import java.time.Duration;
 /// @param readPerRow the additional cost per row for both kinds of read
 /// @param handle the cost of decoding and handling one input
 /// @param send the cost of encoding and sending one message
+/// @param sendPerKib the additional cost for each whole KiB of the message
 record ServiceTimes(
     Duration commit,
     Duration commitPerRow,
@@ -18,7 +19,8 @@ record ServiceTimes(
     Duration readNeed,
     Duration readPerRow,
     Duration handle,
-    Duration send) {
+    Duration send,
+    Duration sendPerKib) {
   /// Times measured on real nodes; see `docs/internals/simulator.md`.
   static final ServiceTimes MEASURED =
       new ServiceTimes(
@@ -28,7 +30,8 @@ record ServiceTimes(
           Duration.ofNanos(200_000),
           Duration.ofNanos(3_000),
           Duration.ofNanos(10_000),
-          Duration.ofNanos(20_000));
+          Duration.ofNanos(20_000),
+          Duration.ofNanos(14_000));
 
   /// Returns the time to read back a transaction of `rows` rows before broadcasting it.
   Duration produce(long rows) {

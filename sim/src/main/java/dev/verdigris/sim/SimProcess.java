@@ -278,9 +278,10 @@ final class SimProcess {
     }
   }
 
-  private void send(NodeAddress to, Message message) {
-    loopBusyUntilNanos += times.send().toNanos();
-    world.send(host, to, message, loopBusyUntilNanos - schedule.elapsedNanos());
+  private void send(NodeAddress to, Message message, boolean isBulk) {
+    loopBusyUntilNanos +=
+        times.send().toNanos() + World.bytesOf(message) / 1_024 * times.sendPerKib().toNanos();
+    world.send(host, to, message, isBulk, loopBusyUntilNanos - schedule.elapsedNanos());
   }
 
   /// Runs an action after a delay, unless the process has ended by then.
@@ -307,7 +308,7 @@ final class SimProcess {
     host.checker.effect(effect);
     world.worldConfig.observer().onEffect(host, effect);
     switch (effect) {
-      case Effect.Send(var to, var message) -> send(to, message);
+      case Effect.Send(var to, var message, var isBulk) -> send(to, message, isBulk);
       case Effect.StartTimer(var key, var after) -> startTimer(key, after);
       case Effect.StopTimer(var key) -> stopTimer(key);
       case Effect.Apply apply -> apply(apply);

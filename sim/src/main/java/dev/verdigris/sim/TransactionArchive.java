@@ -27,6 +27,8 @@ final class TransactionArchive {
   private static final SqlValue VALUE = new SqlValue.Text(new byte[VALUE_BYTES]);
   private static final PackedKey KEY = PackedKey.pack(List.of(SqlValue.of(1)));
 
+  static final int ROWS_PER_MEGABYTE = (int) (1_000_000 / change(0).estimatedBytes());
+
   private final Map<ActorId, List<List<Changeset.Full>>> transactions = new HashMap<>();
 
   /// Shared gap-free version vector entries, indexed by head version.

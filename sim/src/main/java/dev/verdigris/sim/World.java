@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 /// The environment shared by all simulated processes: virtual time, the network, the hosts, and the
 /// simulator's counters.
 final class World {
+  /// The size of a message without its changesets.
+  private static final long MESSAGE_BYTES = 100;
+
   /// The Unix time at which virtual time starts.
   private static final long EPOCH_SECONDS = 1_800_000_000L;
 
@@ -162,6 +165,7 @@ final class World {
             clock,
             random);
     node.loadProvisionalVersions(host.store.loadProvisionalVersions());
+    node.useLinks(peer -> network.queueDelay(host.index, SimHost.indexOf(peer)));
     var process = new SimProcess(this, host, node);
     host.setProcess(process);
     process.start();
@@ -188,10 +192,21 @@ final class World {
     return index >= 0 && index < hosts.size() ? hosts.get(index).process() : null;
   }
 
+  /// Estimates the size of a message on the wire.
+  static long bytesOf(Message message) {
+    long bytes = MESSAGE_BYTES;
+    if (message instanceof Message.Push push) {
+      for (Message.Rumor rumor : push.rumors()) {
+        bytes += rumor.changeset().estimatedBytes();
+      }
+    }
+    return bytes;
+  }
+
   /// Sends a message.
   ///
   /// @param afterNanos the delay before it leaves the sender
-  void send(SimHost from, NodeAddress to, Message message, long afterNanos) {
+  void send(SimHost from, NodeAddress to, Message message, boolean isBulk, long afterNanos) {
     worldConfig.observer().sent(from, SimHost.indexOf(to), message);
     SimProcess receiver = processAt(to);
     if (receiver == null) {
@@ -203,7 +218,7 @@ final class World {
       case Message.SwimPacket packet ->
           network.datagram(from.index, receiving, packet.body().isResponse(), afterNanos, deliver);
       case Message.Push _, Message.Progress _ ->
-          network.oneWay(from.index, receiving, afterNanos, deliver);
+          network.oneWay(from.index, receiving, afterNanos, bytesOf(message), isBulk, deliver);
     }
   }
 }

@@ -36,7 +36,7 @@ final class Bugs {
         @Override
         public List<Effect> filterEffect(int host, Effect effect) {
           return host == 1
-                  && effect instanceof Effect.Send(_, Message.SwimPacket packet)
+                  && effect instanceof Effect.Send(_, Message.SwimPacket packet, _)
                   && (packet.body() instanceof SwimBody.Ack
                       || packet.body() instanceof SwimBody.IndirectAck)
               ? List.of()
@@ -62,7 +62,7 @@ final class Bugs {
 
         @Override
         public List<Effect> filterEffect(int host, Effect effect) {
-          return effect instanceof Effect.Send(var to, Message.SwimPacket packet)
+          return effect instanceof Effect.Send(var to, Message.SwimPacket packet, _)
                   && packet.incarnation() > 0
                   && packets++ % 2 == 1
               ? List.of(
@@ -125,7 +125,7 @@ final class Bugs {
                         session,
                         needs.stream().filter(need -> !(need instanceof Need.Part)).toList(),
                         baseline));
-            case Effect.Send(_, Message.Push push)
+            case Effect.Send(_, Message.Push push, _)
                 when push.rumors().stream()
                     .anyMatch(rumor -> rumor.changeset().seqs().first().value() > 0) ->
                 List.of();
@@ -257,11 +257,11 @@ final class Bugs {
   private Bugs() {}
 
   static boolean isPush(Effect effect) {
-    return effect instanceof Effect.Send(_, Message.Push _);
+    return effect instanceof Effect.Send(_, Message.Push _, _);
   }
 
   private static boolean isRelay(Effect effect) {
-    return effect instanceof Effect.Send(_, Message.Push push)
+    return effect instanceof Effect.Send(_, Message.Push push, _)
         && push.rumors().stream()
             .anyMatch(rumor -> !rumor.changeset().actor().equals(push.sender()));
   }

@@ -29,7 +29,8 @@ class CatchUpTest {
           Duration.ZERO,
           Duration.ZERO,
           Duration.ZERO,
-          Duration.ZERO);
+          Duration.ZERO,
+          ServiceTimes.MEASURED.sendPerKib());
   private static final ActorId WRITER = new ActorId(7, 7);
   private static final int VERSIONS = 1_000_000;
   private static final int MISSING = 1_000;

@@ -2,6 +2,7 @@ package dev.verdigris.sim;
 
 import dev.verdigris.sim.fault.Fault;
 import dev.verdigris.sim.fault.FaultInjector;
+import dev.verdigris.sim.network.Bandwidth;
 import dev.verdigris.sim.schedule.SeededRandom;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -46,6 +47,12 @@ public final class ClusterFaults {
       }
     }
     undoAfter(duration, () -> links.forEach(link -> world.network.restore(link[0], link[1])));
+  }
+
+  /// Limits the rate at which each host sends. The end of any such fault ends the limit.
+  public void limitBandwidth(Bandwidth bandwidth, Duration duration) {
+    world.network.setBandwidth(bandwidth);
+    undoAfter(duration, () -> world.network.setBandwidth(Bandwidth.UNLIMITED));
   }
 
   /// Starts a node that is down.

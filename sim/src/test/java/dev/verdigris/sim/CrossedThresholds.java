@@ -39,7 +39,7 @@ final class CrossedThresholds {
   }
 
   void onEffect(SimHost host, Effect effect) {
-    if (effect instanceof Effect.Send(_, Message.Push push)) {
+    if (effect instanceof Effect.Send(_, Message.Push push, _)) {
       push.rumors().forEach(rumor -> onRumor(rumor, host));
       addIf(push.isBatch() && push.rumors().size() > 1, Threshold.BATCHED_PUSH);
     } else if (effect instanceof Effect.StartTimer(TimerKey.ApplyDue _, _)) {
@@ -89,6 +89,7 @@ final class CrossedThresholds {
       SimProcess process = host.process();
       if (process != null) {
         BroadcastStats stats = process.stats().broadcast();
+        addIf(stats.leftToSync() > 0, Threshold.BULK_LEFT_TO_SYNC);
         addIf(stats.rejected() > 0, Threshold.REQUEST_REJECTED);
         addIf(stats.missingRejected() > 0, Threshold.TOO_MANY_MISSING);
       }

@@ -508,7 +508,7 @@ final class DiscoveryCluster implements SimObserver, BugInjection, AutoCloseable
   public List<Effect> filterEffect(int host, Effect effect) {
     DiscoveryHost from = hosts.get(host);
     if (faultNetwork != null
-        && effect instanceof Effect.Send(var address, Message.SwimPacket packet)) {
+        && effect instanceof Effect.Send(var address, Message.SwimPacket packet, _)) {
       DiscoveryHost to = hostAt(address);
       faultNetwork.send(
           host,
@@ -523,11 +523,13 @@ final class DiscoveryCluster implements SimObserver, BugInjection, AutoCloseable
     }
     if (traffic != null && effect instanceof Effect.OpenSync sync) {
       traffic.whenConnected(from, hostAt(sync.to()), () -> {});
-    } else if (traffic != null && effect instanceof Effect.Send(var to, var message)) {
-      traffic.whenConnected(from, hostAt(to), () -> world.send(from.machine, to, message, 0));
+    } else if (traffic != null && effect instanceof Effect.Send(var to, var message, _)) {
+      traffic.whenConnected(
+          from, hostAt(to), () -> world.send(from.machine, to, message, false, 0));
       return List.of();
     }
-    return effect instanceof Effect.Send(var to, Message.SwimPacket _) && isLost(from, hostAt(to))
+    return effect instanceof Effect.Send(var to, Message.SwimPacket _, _)
+            && isLost(from, hostAt(to))
         ? List.of()
         : List.of(effect);
   }

@@ -568,7 +568,7 @@ class DiscoveryScenarioTest {
     var refutation =
         new Message.SwimPacket(
             from, 1, mute.machine.actor, mute.machine.address, new SwimBody.Gossip(), List.of());
-    cluster.world.send(owner.machine, mute.machine.address, refutation, 0);
+    cluster.world.send(owner.machine, mute.machine.address, refutation, false, 0);
 
     assertAnswersStay(15, List.of(mute), web, false);
   }

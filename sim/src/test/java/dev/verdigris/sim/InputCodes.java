@@ -31,6 +31,7 @@ final class InputCodes {
       case Input.ApplyFailed _ -> kind(31, 0);
       case Input.SyncAccepted(_, var first, _) -> kind(25, first.digest() & 0xffff);
       case Input.SyncReceived(_, var message) -> of(message);
+      case Input.SyncReceiving _ -> kind(26, 1);
       case Input.SyncServed _ -> kind(26, 0);
       case Input.SyncClosed(_, var end) -> kind(27, end.name().length());
       case Input.BootstrapResolved(var addresses, _) -> kind(28, addresses.size());

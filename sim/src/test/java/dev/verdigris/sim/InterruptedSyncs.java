@@ -59,7 +59,7 @@ final class InterruptedSyncs implements BugInjection {
         return List.of(new Effect.ServeChanges(request.session(), ofOthers, request.baseline()));
       }
     }
-    return effect instanceof Effect.Send(_, Message.Push _)
+    return effect instanceof Effect.Send(_, Message.Push _, _)
         ? List.of()
         : bug.filterEffect(host, effect);
   }

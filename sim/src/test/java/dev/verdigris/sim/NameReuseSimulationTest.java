@@ -65,7 +65,7 @@ class NameReuseSimulationTest {
         new BugInjection() {
           @Override
           public List<Effect> filterEffect(int host, Effect effect) {
-            return losesPushes && effect instanceof Effect.Send(_, Message.Push _)
+            return losesPushes && effect instanceof Effect.Send(_, Message.Push _, _)
                 ? List.of()
                 : List.of(effect);
           }

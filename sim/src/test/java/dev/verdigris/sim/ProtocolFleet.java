@@ -286,7 +286,7 @@ final class ProtocolFleet implements FaultFleet, InstanceDirectory {
     }
 
     void perform(Effect effect) {
-      if (effect instanceof Effect.Send(var address, Message.SwimPacket packet)) {
+      if (effect instanceof Effect.Send(var address, Message.SwimPacket packet, _)) {
         send(
             address,
             packet.body().isResponse(),

@@ -2,8 +2,10 @@ package dev.verdigris.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.verdigris.broadcast.BulkClassifier;
 import dev.verdigris.sim.FleetConfig.Load;
 import dev.verdigris.sim.stats.MembershipStats.Report;
+import dev.verdigris.statemachine.ProtocolConfig;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -19,7 +21,13 @@ class ScenarioTest {
   private static FleetConfig small(Scenario scenario, int nodes, Load load) {
     FleetConfig defaults = scenario.config();
     return new FleetConfig(
-        nodes, defaults.map(), defaults.protocol(), defaults.node(), load, defaults.faultConfig());
+        nodes,
+        defaults.map(),
+        defaults.protocol(),
+        defaults.node(),
+        load,
+        defaults.faultConfig(),
+        defaults.bulk());
   }
 
   /// With half of the nodes starved, plain SWIM declares a healthy one down in most runs.
@@ -47,6 +55,22 @@ class ScenarioTest {
 
   private static long sum(List<Report> reports, ToLongFunction<Report> count) {
     return reports.stream().mapToLong(count).sum();
+  }
+
+  @Test
+  void smallChangesOvertakeAnImportAndAWriteLoop() {
+    FleetConfig config =
+        small(Scenario.IMPORT, 30, Load.of(50, 200).withWarmUp(Duration.ofSeconds(1)));
+    var nothingIsBulk = new BulkClassifier.Limits(1L << 40, 1L << 40);
+    ProtocolConfig node = config.node();
+
+    FleetReport report = Fleet.run(config, 1);
+    FleetReport unprioritized =
+        Fleet.run(config.with(node.with(node.broadcast().with(nothingIsBulk))), 1);
+
+    assertThat(report.perNode().p99()).isLessThan(1_000);
+    assertThat(report.members().falseSuspicions()).isZero();
+    assertThat(unprioritized.perNode().p99()).isGreaterThan(1_000);
   }
 
   @Test

@@ -38,7 +38,8 @@ public final class SimCluster implements AutoCloseable {
           Duration.ofMillis(1),
           Duration.ZERO,
           Duration.ZERO,
-          Duration.ZERO);
+          Duration.ZERO,
+          ServiceTimes.MEASURED.sendPerKib());
 
   private final SimConfig config;
   private final long seed;

@@ -2,6 +2,7 @@ package dev.verdigris.sim;
 
 import dev.verdigris.batching.BatchPolicy;
 import dev.verdigris.broadcast.BroadcastLimits;
+import dev.verdigris.broadcast.BulkClassifier;
 import dev.verdigris.broadcast.TreeConfig;
 import dev.verdigris.deletion.KeyComparison;
 import dev.verdigris.intake.IntakeConfig;
@@ -37,6 +38,7 @@ final class SmallLimits {
         DEFAULT
             .broadcast()
             .with(tree(random))
+            .with(bulk(seeded.stream("bulk limits")))
             .with(new BatchPolicy(BatchPolicy.DEFAULT.delay(), Duration.ofSeconds(1), 1))
             .with(hasShortQueues ? sendQueues(random) : BroadcastLimits.DEFAULT),
         new IntakeConfig(
@@ -54,6 +56,10 @@ final class SmallLimits {
     return isSmall
         ? new KeyComparison.Limits(random.nextInt(1, 3), random.nextInt(1, 4))
         : KeyComparison.Limits.DEFAULT;
+  }
+
+  private static BulkClassifier.Limits bulk(RandomGenerator random) {
+    return new BulkClassifier.Limits(64L << random.nextInt(4), 16L << random.nextInt(6));
   }
 
   private static TreeConfig tree(RandomGenerator random) {
@@ -75,12 +81,8 @@ final class SmallLimits {
 
   private static BroadcastLimits sendQueues(RandomGenerator random) {
     return new BroadcastLimits(
-        /* bytesPerSecond= */ 16 << 10,
-        /* burstBytes= */ 256,
         /* pendingMax= */ random.nextInt(1, 3),
         /* pendingBytesMax= */ 32 << 10,
-        /* peerBytesPerSecond= */ 8 << 10,
-        /* peerBurstBytes= */ 256,
         /* peerWaitingBytesMax= */ 512,
         /* pushBytesMax= */ 256,
         BroadcastLimits.DEFAULT.cacheTtl(),

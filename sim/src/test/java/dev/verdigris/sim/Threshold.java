@@ -14,6 +14,8 @@ public enum Threshold {
   BATCHED_PUSH,
   /// Changes wait to share a commit.
   BATCHED_MERGE,
+  /// A link has no room for bulk data.
+  BULK_LEFT_TO_SYNC,
   SEND_QUEUE_FULL,
   APPLY_QUEUE_FULL,
   /// A requested broadcast is no longer cached, or has been sent too often.

@@ -170,7 +170,7 @@ final class Member {
 
   private void perform(Effect effect) {
     switch (effect) {
-      case Effect.Send(var to, var message) -> send(to, message);
+      case Effect.Send(var to, var message, _) -> send(to, message);
       case Effect.StartTimer(var key, var after) -> startTimer(key, after);
       case Effect.StopTimer(var key) -> cancel(key);
       case Effect.Apply apply -> schedule.after(COMMIT_TIME, () -> apply(apply));

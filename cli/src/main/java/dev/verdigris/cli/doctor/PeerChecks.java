@@ -41,6 +41,7 @@ final class PeerChecks {
     checks.checkConnections(stats, liveMembersFirst(unreached, lags));
     checks.checkMembership(stats.membership());
     checks.checkClocks(stats.clocks());
+    int findingsWithoutLag = checks.findings.size();
     if (lags.getFirst() instanceof LagReply.Total own) {
       checks.checkOwnLag(stats.peers(), own);
     }
@@ -48,6 +49,7 @@ final class PeerChecks {
         .filter(lag -> lag.seconds() != null && lag.seconds() >= BEHIND_SECONDS_MIN)
         .limit(REPORTED_PEERS_MAX)
         .forEach(checks::reportPeerLag);
+    checks.findings.addAll(LoadChecks.examine(stats, checks.findings.size() > findingsWithoutLag));
     checks.checkRetention(stats.tombstones());
     return checks.findings;
   }
@@ -179,8 +181,9 @@ final class PeerChecks {
                   + " s",
               peers == 0
                   ? "the node has no peers; fix its connectivity first"
-                  : "check with `verdigris sync lag` whether it is catching up; if not, the nodes"
-                      + " that have these versions are down or unreachable"));
+                  : "run this command again to see whether it is catching up; if not, its links or"
+                      + " its CPU cannot keep up with the writes, or the nodes that have these"
+                      + " versions are down or unreachable"));
     }
   }
 

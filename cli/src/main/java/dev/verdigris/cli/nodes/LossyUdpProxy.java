@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -15,6 +16,7 @@ import java.util.concurrent.DelayQueue;
 import java.util.concurrent.Delayed;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
 
 /// A UDP proxy in front of the nodes' gossip ports that delays and drops packets.
 ///
@@ -33,6 +35,17 @@ public final class LossyUdpProxy implements AutoCloseable {
   private final Thread delivery;
   private volatile boolean isClosed;
   private volatile Partition partition = (_, _) -> false;
+
+  private volatile @Nullable Bottleneck bottleneck;
+
+  /// When each socket will have sent the packets in its bottleneck's buffer. Confined to the receiving thread.
+  private final Map<DatagramChannel, Long> busyUntilNanos = new HashMap<>();
+
+  /// A slow, distant link.
+  ///
+  /// @param delay is added to that of the [Link]
+  /// @param buffer a packet that would wait for longer is dropped
+  public record Bottleneck(Duration delay, long bitsPerSecond, Duration buffer) {}
 
   /// Selects the packets that a network partition drops.
   @FunctionalInterface
@@ -68,6 +81,11 @@ public final class LossyUdpProxy implements AutoCloseable {
   /// Drops the packets that `blocked` selects from now on. It is called on the proxy's thread.
   public void block(Partition blocked) {
     partition = blocked;
+  }
+
+  /// Makes the packets of each socket pass a bottleneck from now on, or none if it is null.
+  public void limit(@Nullable Bottleneck next) {
+    bottleneck = next;
   }
 
   private static InetSocketAddress loopback(int port) {
@@ -169,10 +187,23 @@ public final class LossyUdpProxy implements AutoCloseable {
 
   /// @param bytes the payload, which is copied
   private void send(ByteBuffer bytes, Link link, DatagramChannel from, InetSocketAddress to) {
-    if (random.nextDouble() >= link.loss() && inFlight.size() < IN_FLIGHT_MAX) {
-      var packet = ByteBuffer.allocate(bytes.remaining()).put(bytes).flip();
-      inFlight.add(new Packet(System.nanoTime() + link.delay().toNanos(), packet, from, to));
+    if (random.nextDouble() < link.loss() || inFlight.size() >= IN_FLIGHT_MAX) {
+      return;
     }
+    long departure = System.nanoTime();
+    Bottleneck limit = bottleneck;
+    if (limit != null) {
+      long waitNanos = Math.max(0, busyUntilNanos.getOrDefault(from, departure) - departure);
+      if (waitNanos > limit.buffer().toNanos()) {
+        return;
+      }
+      long bits = (long) bytes.remaining() * Byte.SIZE;
+      departure += waitNanos + TimeUnit.SECONDS.toNanos(bits) / limit.bitsPerSecond();
+      busyUntilNanos.put(from, departure);
+      departure += limit.delay().toNanos();
+    }
+    var packet = ByteBuffer.allocate(bytes.remaining()).put(bytes).flip();
+    inFlight.add(new Packet(departure + link.delay().toNanos(), packet, from, to));
   }
 
   private void deliver() {

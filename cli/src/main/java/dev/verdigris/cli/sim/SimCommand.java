@@ -222,7 +222,8 @@ public final class SimCommand implements Callable<Integer> {
               orDefault(rejoin, faultDefaults.rejoining()),
               orDefault(flap, faultDefaults.flapping() * count / defaults.nodes()),
               orDefault(starve, faultDefaults.starved()),
-              faults));
+              faults),
+          defaults.bulk());
     } catch (IllegalArgumentException e) {
       throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
     }

@@ -208,6 +208,30 @@ class RulesTest {
   }
 
   @Test
+  void namesTheSourceOfAWriteStorm() {
+    var stats = with(send("\"Stats\""), List.of(writer(5_000)), "writers");
+
+    assertFound(peers(stats), "user billing on this node to table invoices (5000 rows/s, 0 kB/s)");
+  }
+
+  @Test
+  void namesAModestWriterOnlyIfALinkCannotKeepUp() {
+    var stats =
+        with(
+            with(send("\"Stats\""), List.of(writer(200)), "writers"), 9L, "recent", "left_to_sync");
+    var self = new LagReply.Total(0, 0, 0, 1);
+    var peer = LagReply.fromJson(Map.of("addr", "192.0.2.7:8787", "versions", 5L, "seconds", 60.0));
+
+    assertThat(peers(stats, List.of(self), List.of()).toString()).doesNotContain("invoices");
+    assertFound(peers(stats, List.of(self, peer), List.of()), "cannot keep up with the writes");
+  }
+
+  private static Map<String, Object> writer(long rowsPerSecond) {
+    return Map.of(
+        "local", true, "table", "invoices", "user", "billing", "rows_per_second", rowsPerSecond);
+  }
+
+  @Test
   void reportsLaggingAndUnreachableNodes() {
     var self = LagReply.fromJson(BEHIND);
     var peer = LagReply.fromJson(Map.of("addr", "192.0.2.7:8787", "versions", 5L, "seconds", 60.0));

@@ -27,7 +27,10 @@ class HostOptionsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"127.0.0.1 ::1, only loopback or temporary addresses", "192.0.2.1 192.0.2.2, 192.0.2.2"})
+  @CsvSource({
+    "127.0.0.1 ::1, only loopback or temporary addresses",
+    "192.0.2.1 192.0.2.2, 192.0.2.2"
+  })
   void hostWithoutAnObviousAddressAsksForOne(String all, String found) {
     assertThatThrownBy(() -> HostOptions.onlyAddress(addresses(all)))
         .hasMessageContainingAll("--advertise", found);

@@ -7,6 +7,7 @@ import dev.verdigris.model.Changeset;
 import dev.verdigris.model.ClusterId;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Event;
+import dev.verdigris.protocol.Links;
 import dev.verdigris.protocol.Message;
 import dev.verdigris.protocol.Peer;
 import dev.verdigris.protocol.RelayInstruction;
@@ -49,6 +50,7 @@ public final class Broadcast {
   private final Roster roster;
   private final RandomGenerator random;
   private final Fanout fanout;
+  private final BulkClassifier classifier;
   private final Backlog backlog = new Backlog();
   private final RttTimeouts timeouts = new RttTimeouts();
   private final PeerSendQueues sendQueues;
@@ -79,8 +81,6 @@ public final class Broadcast {
   private final ArrayDeque<RumorId> idsToReadvertise = new ArrayDeque<>();
 
   private @Nullable Moment readvertiseAt;
-
-  private @Nullable TokenBucket budget;
 
   /// When [TimerKey.PushDue] fires; null if the timer is not running.
   private @Nullable Moment wakeAt;
@@ -118,6 +118,7 @@ public final class Broadcast {
     this.roster = roster;
     this.random = random;
     fanout = new Fanout(config.gossip(), random);
+    classifier = new BulkClassifier(config.bulk());
     sendQueues = new PeerSendQueues(self, cluster, config.limits(), timeouts);
     cache = new RecentChangesetCache(config.limits());
     missing = new MissingRumors(config.tree().requestsMax(), config.limits(), timeouts);
@@ -169,6 +170,15 @@ public final class Broadcast {
     config = config.with(batching);
   }
 
+  public void useLinks(Links links) {
+    sendQueues.useLinks(links);
+  }
+
+  /// Classifies a pushed chunk. Call this once for each.
+  public boolean isBulk(Changeset.Full chunk, Moment now) {
+    return classifier.isBulk(chunk, now);
+  }
+
   /// Switches to another cluster.
   public void moveTo(ClusterId other) {
     sendQueues.moveTo(other);
@@ -178,10 +188,13 @@ public final class Broadcast {
   public void originate(Changeset.Full chunk, Moment now) {
     refreshMap(now);
     originated++;
+    boolean isBulk = classifier.isBulk(chunk, now);
     BroadcastState state =
         switch (config.mode()) {
           case PLUMTREE -> {
-            cacheAndAdvertise(chunk, null, false, now);
+            if (!isBulk) {
+              cacheAndAdvertise(chunk, null, false, now);
+            }
             yield new BroadcastState(nextNumber++, chunk, BroadcastState.WHOLE_CLUSTER, 1, now);
           }
           case GOSSIP ->
@@ -193,6 +206,7 @@ public final class Broadcast {
                   now);
         };
     state.isBatched = chunk.isUrgent();
+    state.isBulk = isBulk;
     isLocalBatchOpen = map.size() > 0; // until a copy does not wait
     enqueue(state);
   }
@@ -201,21 +215,29 @@ public final class Broadcast {
   ///
   /// @param isBatched whether the rumor has already waited for a batch, or is urgent
   public void relay(Message.Rumor rumor, ActorId sender, boolean isBatched, Moment now) {
+    relay(rumor, sender, isBatched, false, now);
+  }
+
+  /// Like [#relay(Message.Rumor, ActorId, boolean, Moment)].
+  ///
+  /// @param isBulk bulk data is neither cached nor advertised, because sync repairs its losses
+  public void relay(
+      Message.Rumor rumor, ActorId sender, boolean isBatched, boolean isBulk, Moment now) {
     refreshMap(now);
     RumorId id = RumorId.of(rumor.changeset());
     boolean wasRequested = missing.onReceived(id);
-    if (config.mode() == BroadcastConfig.Mode.PLUMTREE) {
+    if (config.mode() == BroadcastConfig.Mode.PLUMTREE && !isBulk) {
       cacheAndAdvertise(rumor.changeset(), find(sender), isBatched, now);
       cache.claimRelay(id, rumor.instruction());
       if (wasRequested) {
         Tree.adjacentPeers(map, position).forEach(peer -> advertise(peer, id, Duration.ZERO, now));
       }
     }
-    followInstruction(rumor, sender, isBatched, now);
+    followInstruction(rumor, sender, isBatched, isBulk, now);
   }
 
   private void followInstruction(
-      Message.Rumor rumor, ActorId sender, boolean isBatched, Moment now) {
+      Message.Rumor rumor, ActorId sender, boolean isBatched, boolean isBulk, Moment now) {
     RelayInstruction instruction = rumor.instruction();
     int sendsMax = 1;
     if (instruction instanceof RelayInstruction.Hops(int hopsRemaining)) {
@@ -230,6 +252,7 @@ public final class Broadcast {
     relayed++;
     var state = new BroadcastState(nextNumber++, rumor.changeset(), instruction, sendsMax, now);
     state.isBatched = isBatched;
+    state.isBulk = isBulk;
     state.covered.add(sender);
     enqueue(state);
   }
@@ -311,7 +334,7 @@ public final class Broadcast {
     RumorId id = RumorId.of(rumor.changeset());
     missing.onReceived(id);
     if (!id.actor().equals(self) && cache.claimRelay(id, rumor.instruction())) {
-      followInstruction(rumor, sender, isBatched, now);
+      followInstruction(rumor, sender, isBatched, false, now);
     }
     duplicates++;
   }
@@ -355,7 +378,6 @@ public final class Broadcast {
       return;
     }
     served++;
-    budget(now).take(chunk.estimatedBytes());
     sendQueues.serve(peer, chunk, now);
   }
 
@@ -375,7 +397,7 @@ public final class Broadcast {
     wakeAt = null;
   }
 
-  /// Ends a step: sends what the rate limits allow, batched per peer.
+  /// Ends a step: sends what is due, batched per peer.
   public void flush(Moment now, Consumer<? super Effect> out) {
     flush(false, now, out);
   }
@@ -385,14 +407,12 @@ public final class Broadcast {
   /// @param endsBatches whether to send the changesets that wait for others too
   public void flush(boolean endsBatches, Moment now, Consumer<? super Effect> out) {
     backlog.releaseDue(now);
-    TokenBucket bucket = budget(now);
     if (backlog.hasReady()) {
       refreshMap(now);
     }
-    while (backlog.hasReady() && bucket.hasTokens(now)) {
+    while (backlog.hasReady()) {
       BroadcastState state = backlog.takeReady();
-      long copies = send(state, now);
-      bucket.take(state.bytes * copies);
+      send(state, now);
       state.sends++;
       if (state.sends < state.sendsMax) {
         state.due = now.plus(config.gossip().resendAfter().multipliedBy(1L << state.sends - 1));
@@ -417,18 +437,17 @@ public final class Broadcast {
     scheduleTimer(now, out);
   }
 
-  /// @return the number of copies sent
-  private long send(BroadcastState state, Moment now) {
-    return switch (state.instruction) {
+  private void send(BroadcastState state, Moment now) {
+    switch (state.instruction) {
       case RelayInstruction.Hops(int hopsRemaining) -> sendToRandomPeers(state, hopsRemaining, now);
       case RelayInstruction.Slice slice ->
           sendAlongTree(state, tree -> deliverToSlice(tree, slice), now);
       case RelayInstruction.Share share ->
           sendAlongTree(state, tree -> tree.deliverToShare(share), now);
-    };
+    }
   }
 
-  private long sendToRandomPeers(BroadcastState state, int hopsRemaining, Moment now) {
+  private void sendToRandomPeers(BroadcastState state, int hopsRemaining, Moment now) {
     Fanout.Targets targets =
         fanout.pick(map.peers(), peer -> !state.covered.contains(peer.actor()));
     // If this push reaches every peer, the recipients need not relay it.
@@ -442,16 +461,14 @@ public final class Broadcast {
     if (targets.reachesAll()) {
       state.sends = state.sendsMax;
     }
-    return targets.peers().size();
   }
 
-  private long sendAlongTree(BroadcastState state, Consumer<Tree> delivery, Moment now) {
+  private void sendAlongTree(BroadcastState state, Consumer<Tree> delivery, Moment now) {
     ActorId writer = state.changeset.actor();
     boolean bulky = isBulky(state.bytes);
     // Small rumors from one zone share a tree so that they are batched into few messages. Bulky
     // rumors use one tree per writer to spread the load.
     long salt = bulky ? writer.high() ^ writer.low() : zoneOf(writer);
-    var copies = new int[1];
     var tree =
         new Tree(
             config.tree(),
@@ -460,12 +477,9 @@ public final class Broadcast {
             salt,
             bulky,
             state.covered,
-            (peer, instruction) -> {
-              copies[0]++;
-              push(state, peer, new Message.Rumor(state.changeset, instruction), now);
-            });
+            (peer, instruction) ->
+                push(state, peer, new Message.Rumor(state.changeset, instruction), now));
     delivery.accept(tree);
-    return copies[0];
   }
 
   private boolean isBulky(long bytes) {
@@ -505,19 +519,9 @@ public final class Broadcast {
     }
   }
 
-  private TokenBucket budget(Moment now) {
-    if (budget == null) {
-      budget = new TokenBucket(config.limits().bytesPerSecond(), config.limits().burstBytes(), now);
-    }
-    return budget;
-  }
-
   private void scheduleTimer(Moment now, Consumer<? super Effect> out) {
     Moment next = PeerSendQueues.earlier(backlog.nextDue(), sendQueues.nextDue());
     next = PeerSendQueues.earlier(next, PeerSendQueues.earlier(missing.nextDue(), readvertiseAt));
-    if (backlog.hasReady()) {
-      next = PeerSendQueues.earlier(next, now.plus(budget(now).timeUntilTokens()));
-    }
     if (next != null && (wakeAt == null || wakeAt.isAfter(next))) {
       wakeAt = next;
       Duration after = next.since(now);
@@ -546,6 +550,7 @@ public final class Broadcast {
         sendQueues.bytesSent(),
         sendQueues.messagesSent(),
         dropped + unreportedDrops,
+        sendQueues.leftToSync(),
         backlog.count(),
         backlog.bytes(),
         requested,

@@ -7,14 +7,20 @@ import dev.verdigris.batching.BatchPolicy;
 /// @param mode the mode for local changesets; relayed changesets keep the mode that their origin
 ///     chose
 public record BroadcastConfig(
-    Mode mode, TreeConfig tree, GossipConfig gossip, BroadcastLimits limits, BatchPolicy batching) {
+    Mode mode,
+    TreeConfig tree,
+    GossipConfig gossip,
+    BroadcastLimits limits,
+    BatchPolicy batching,
+    BulkClassifier.Limits bulk) {
   public static final BroadcastConfig DEFAULT =
       new BroadcastConfig(
           Mode.PLUMTREE,
           TreeConfig.DEFAULT,
           GossipConfig.DEFAULT,
           BroadcastLimits.DEFAULT,
-          BatchPolicy.DEFAULT);
+          BatchPolicy.DEFAULT,
+          BulkClassifier.Limits.DEFAULT);
 
   public enum Mode {
     /// Push along a tree, and advertise rumor IDs to other peers to repair losses.
@@ -24,18 +30,22 @@ public record BroadcastConfig(
   }
 
   public BroadcastConfig with(Mode other) {
-    return new BroadcastConfig(other, tree, gossip, limits, batching);
+    return new BroadcastConfig(other, tree, gossip, limits, batching, bulk);
   }
 
   public BroadcastConfig with(TreeConfig other) {
-    return new BroadcastConfig(mode, other, gossip, limits, batching);
+    return new BroadcastConfig(mode, other, gossip, limits, batching, bulk);
   }
 
   public BroadcastConfig with(BroadcastLimits other) {
-    return new BroadcastConfig(mode, tree, gossip, other, batching);
+    return new BroadcastConfig(mode, tree, gossip, other, batching, bulk);
   }
 
   public BroadcastConfig with(BatchPolicy other) {
-    return new BroadcastConfig(mode, tree, gossip, limits, other);
+    return new BroadcastConfig(mode, tree, gossip, limits, other, bulk);
+  }
+
+  public BroadcastConfig with(BulkClassifier.Limits other) {
+    return new BroadcastConfig(mode, tree, gossip, limits, batching, other);
   }
 }

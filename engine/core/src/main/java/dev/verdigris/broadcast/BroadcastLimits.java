@@ -2,16 +2,12 @@ package dev.verdigris.broadcast;
 
 import java.time.Duration;
 
-/// Rate and size limits of broadcasting. All byte counts are estimates. Rumor IDs are not counted,
+/// Size limits of broadcasting. All byte counts are estimates. Rumor IDs are not counted,
 /// so advertisements and requests are sent regardless of any backlog.
 ///
-/// @param bytesPerSecond the sustained rate of changesets to all peers combined
-/// @param burstBytes the most bytes sent at once after an idle period
 /// @param pendingMax the most changesets waiting to be sent or resent. At the limit, the oldest of
 ///     the most-sent ones is dropped
 /// @param pendingBytesMax the same limit in bytes
-/// @param peerBytesPerSecond the sustained rate of changesets to one peer
-/// @param peerBurstBytes the most bytes sent to one peer at once after an idle period
 /// @param peerWaitingBytesMax the most bytes queued for one peer. At the limit, the oldest
 ///     changeset is dropped; the peer can request it or get it through sync
 /// @param pushBytesMax changesets for one peer are batched up to this size; a larger one is sent
@@ -28,12 +24,8 @@ import java.time.Duration;
 /// @param pendingIdsMax the most rumor IDs queued for one peer. At the limit, they are sent
 ///     immediately
 public record BroadcastLimits(
-    long bytesPerSecond,
-    long burstBytes,
     int pendingMax,
     long pendingBytesMax,
-    long peerBytesPerSecond,
-    long peerBurstBytes,
     long peerWaitingBytesMax,
     long pushBytesMax,
     Duration cacheTtl,
@@ -45,12 +37,8 @@ public record BroadcastLimits(
     int pendingIdsMax) {
   public static final BroadcastLimits DEFAULT =
       new BroadcastLimits(
-          64L << 20,
-          32L << 20,
           20_000,
           64L << 20,
-          32L << 20,
-          8L << 20,
           8L << 20,
           64L << 10,
           Duration.ofSeconds(10),
@@ -62,12 +50,8 @@ public record BroadcastLimits(
           1_024);
 
   public BroadcastLimits {
-    if (bytesPerSecond < 1
-        || burstBytes < 1
-        || pendingMax < 1
+    if (pendingMax < 1
         || pendingBytesMax < 1
-        || peerBytesPerSecond < 1
-        || peerBurstBytes < 1
         || peerWaitingBytesMax < 1
         || pushBytesMax < 1
         || !cacheTtl.isPositive()

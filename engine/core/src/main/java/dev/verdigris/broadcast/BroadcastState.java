@@ -28,6 +28,9 @@ final class BroadcastState {
   /// Whether the changeset has already waited for a batch, or is urgent.
   boolean isBatched;
 
+  /// See [BulkClassifier].
+  boolean isBulk;
+
   int sends;
   Moment due;
 

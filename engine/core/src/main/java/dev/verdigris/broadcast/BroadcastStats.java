@@ -9,6 +9,7 @@ package dev.verdigris.broadcast;
 /// @param bytesSent their estimated size
 /// @param messagesSent messages sent, including those that carry only rumor IDs
 /// @param dropped changesets dropped because a queue was full, possibly after some copies were sent
+/// @param leftToSync copies of bulk data that were not sent because a link had no room
 /// @param pending changesets currently waiting to be sent or resent
 /// @param pendingBytes their estimated size
 /// @param requested requests sent for rumors that did not arrive
@@ -26,6 +27,7 @@ public record BroadcastStats(
     long bytesSent,
     long messagesSent,
     long dropped,
+    long leftToSync,
     int pending,
     long pendingBytes,
     long requested,

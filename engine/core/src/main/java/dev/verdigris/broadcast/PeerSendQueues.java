@@ -6,6 +6,7 @@ import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.ClusterId;
 import dev.verdigris.protocol.Effect;
+import dev.verdigris.protocol.Links;
 import dev.verdigris.protocol.Message;
 import dev.verdigris.protocol.Peer;
 import dev.verdigris.protocol.RelayInstruction;
@@ -17,7 +18,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Per-peer send queues that batch all broadcast traffic for a peer.
@@ -25,13 +28,24 @@ import org.jspecify.annotations.Nullable;
 /// An idle link adds no latency. Pushes to a peer are a fraction of the round-trip time apart, and
 /// under steady traffic, changesets wait as the [BatchPolicy] allows. Rumor IDs wait to be batched
 /// too, and are piggybacked on any other message.
+///
+/// [Bulk data][BulkClassifier] is pushed only while the link has room, and in messages of its own.
 final class PeerSendQueues {
-  /// The most idle links retained for their last push time and rate limit. The least recently used
+  /// The most idle links retained for their last push time. The least recently used
   /// is evicted first.
   static final int IDLE_MAX = 1_024;
 
   /// An idle link is also evicted after this time, because its peer may be gone.
   private static final Duration IDLE_TIMEOUT = Duration.ofHours(1);
+
+  /// A link has no room for bulk data while its queue is this long.
+  private static final Duration QUEUE_DELAY_MAX = Duration.ofMillis(100);
+
+  /// Beyond this, a peer learns of a writer's omitted bulk data only in a round of sync.
+  private static final int OMITTED_WRITERS_MAX = 8;
+
+  /// Less bulk data than this shares a message with small changes, which it delays very little.
+  private static final long SEPARATE_BULK_BYTES_MIN = 16L << 10;
 
   private static final Comparator<Link> NEAREST_FIRST =
       Comparator.comparing(
@@ -47,6 +61,8 @@ final class PeerSendQueues {
   /// No queued item is due before this time; null if nothing is queued.
   private @Nullable Moment earliest;
 
+  private Links links = Links.UNLIMITED;
+  private long leftToSync;
   private long rumorsSent;
   private long bytesSent;
   private long messagesSent;
@@ -59,15 +75,27 @@ final class PeerSendQueues {
     this.timeouts = timeouts;
   }
 
+  private record Queued(Message.Rumor rumor, long bytes, boolean isBulk) {}
+
   private static final class Link {
     Peer peer;
-    final ArrayDeque<Message.Rumor> rumors = new ArrayDeque<>();
+    final ArrayDeque<Queued> rumors = new ArrayDeque<>();
     long bytes;
+
+    /// Null until the first bulk data.
+    @Nullable BulkAdmission admission;
+
+    /// For each writer, the last rumor that was left to sync, unless a later one was sent. It follows when the
+    /// link has room, so that the peer sees the gap without waiting for its next round of sync.
+    final Map<ActorId, Queued> lastOmitted = new LinkedHashMap<>();
+
+    /// When to check whether there is room for those; null if there are none.
+    @Nullable Moment omittedDue;
+
     final ArrayList<RumorId> advertised = new ArrayList<>();
     final ArrayList<RumorId> requested = new ArrayList<>();
     @Nullable Moment lastPush;
     Moment idleSince = Moment.START;
-    final TokenBucket budget;
     final TrafficMeter traffic = new TrafficMeter();
 
     /// See [Message.Push#isBatch].
@@ -78,17 +106,19 @@ final class PeerSendQueues {
 
     @Nullable Moment pushDue;
 
-    Link(Peer peer, TokenBucket budget) {
+    Link(Peer peer) {
       this.peer = peer;
-      this.budget = budget;
     }
 
     @Nullable Moment due() {
-      return earlier(idsDue, pushDue);
+      return earlier(earlier(idsDue, pushDue), omittedDue);
     }
 
     boolean isEmpty() {
-      return rumors.isEmpty() && advertised.isEmpty() && requested.isEmpty();
+      return rumors.isEmpty()
+          && advertised.isEmpty()
+          && requested.isEmpty()
+          && lastOmitted.isEmpty();
     }
   }
 
@@ -103,12 +133,21 @@ final class PeerSendQueues {
     cluster = other;
   }
 
+  void useLinks(Links ofDriver) {
+    links = ofDriver;
+  }
+
   /// Queues a rumor that this node broadcasts.
   ///
   /// @return whether the rumor waits for others
   boolean push(
       Peer to, Message.Rumor rumor, BroadcastState state, BatchPolicy batching, Moment now) {
-    Link link = link(to, now);
+    Link link = link(to);
+    if (state.isBulk && !admits(link, state.changeset)) {
+      omit(link, new Queued(rumor, state.bytes, true), now);
+      return false;
+    }
+    link.lastOmitted.remove(state.changeset.actor());
     boolean isSteady = link.traffic.count(batching, now);
     link.isBatch |= isSteady || state.isBatched;
     boolean waits =
@@ -117,19 +156,48 @@ final class PeerSendQueues {
         state.changeset.actor().equals(self) || state.instruction instanceof RelayInstruction.Share;
     enqueue(
         link,
-        rumor,
-        state.bytes,
+        new Queued(rumor, state.bytes, state.isBulk),
         waits ? now.plus(batching.delay()) : pacedTime(link, isAtOrigin, now));
     return waits;
   }
 
+  private boolean admits(Link link, Changeset.Full chunk) {
+    if (link.admission == null) {
+      link.admission = new BulkAdmission();
+    }
+    return link.admission.admits(chunk, hasRoom(link));
+  }
+
+  private boolean hasRoom(Link link) {
+    return links.queueDelay(link.peer.address()).compareTo(QUEUE_DELAY_MAX) < 0;
+  }
+
+  private void omit(Link link, Queued rumor, Moment now) {
+    leftToSync++;
+    ActorId writer = rumor.rumor().changeset().actor();
+    if (link.lastOmitted.size() < OMITTED_WRITERS_MAX || link.lastOmitted.containsKey(writer)) {
+      link.lastOmitted.put(writer, rumor);
+    }
+    link.omittedDue = now.plus(QUEUE_DELAY_MAX);
+    earliest = earlier(earliest, link.omittedDue);
+  }
+
+  private void sendLastOmitted(Link link, Moment now) {
+    if (link.lastOmitted.isEmpty() || hasRoom(link)) {
+      link.lastOmitted.values().forEach(rumor -> enqueue(link, rumor, now));
+      link.lastOmitted.clear();
+      link.omittedDue = null;
+    } else {
+      link.omittedDue = now.plus(QUEUE_DELAY_MAX);
+    }
+  }
+
   /// Queues a changeset that a peer has requested.
   void serve(Peer to, Changeset.Full chunk, Moment now) {
-    Link link = link(to, now);
+    Link link = link(to);
     enqueue(
         link,
-        new Message.Rumor(chunk, RelayInstruction.NONE),
-        chunk.estimatedBytes(),
+        new Queued(new Message.Rumor(chunk, RelayInstruction.NONE), chunk.estimatedBytes(), false),
         pacedTime(link, false, now));
   }
 
@@ -139,11 +207,11 @@ final class PeerSendQueues {
         : link.lastPush.plus(timeouts.pushInterval(link.peer, isAtOrigin));
   }
 
-  private void enqueue(Link link, Message.Rumor rumor, long rumorBytes, Moment due) {
+  private void enqueue(Link link, Queued rumor, Moment due) {
     link.rumors.add(rumor);
-    link.bytes += rumorBytes;
+    link.bytes += rumor.bytes();
     while (link.bytes > limits.peerWaitingBytesMax() && link.rumors.size() > 1) {
-      link.bytes -= link.rumors.remove().changeset().estimatedBytes();
+      link.bytes -= link.rumors.remove().bytes();
       unreportedDrops++;
     }
     link.pushDue = earlier(link.pushDue, due);
@@ -162,7 +230,7 @@ final class PeerSendQueues {
 
   /// Advertises a rumor to a peer, after at most `delay`.
   void advertise(Peer to, RumorId id, Duration delay, Moment now) {
-    Link link = link(to, now);
+    Link link = link(to);
     link.advertised.add(id);
     Moment due = link.advertised.size() >= limits.pendingIdsMax() ? now : now.plus(delay);
     link.idsDue = earlier(link.idsDue, due);
@@ -171,7 +239,7 @@ final class PeerSendQueues {
 
   /// Requests a rumor from a peer.
   void request(Peer advertiser, RumorId id, Moment now) {
-    Link link = link(advertiser, now);
+    Link link = link(advertiser);
     if (link.requested.size() < limits.pendingIdsMax()) {
       link.requested.add(id);
       link.idsDue = now;
@@ -179,14 +247,12 @@ final class PeerSendQueues {
     }
   }
 
-  private Link link(Peer peer, Moment now) {
+  private Link link(Peer peer) {
     Link link = waiting.get(peer.actor());
     if (link == null) {
       link = idle.remove(peer.actor());
       if (link == null) {
-        link =
-            new Link(
-                peer, new TokenBucket(limits.peerBytesPerSecond(), limits.peerBurstBytes(), now));
+        link = new Link(peer);
       }
       waiting.put(peer.actor(), link);
     }
@@ -230,40 +296,59 @@ final class PeerSendQueues {
   }
 
   private void send(Link link, Moment now, Consumer<? super Effect> out) {
+    if (link.omittedDue != null && !link.omittedDue.isAfter(now)) {
+      sendLastOmitted(link, now);
+    }
     // If IDs are due before a batch, the batch shares their message.
-    boolean pushes =
-        link.pushDue != null
-            && (link.isBatch || !link.pushDue.isAfter(now))
-            && link.budget.hasTokens(now);
+    boolean pushes = link.pushDue != null && (link.isBatch || !link.pushDue.isAfter(now));
     if (pushes) {
-      while (!link.rumors.isEmpty() && link.budget.hasTokens(now)) {
-        sendOne(link, takeBatch(link), out);
+      while (!link.rumors.isEmpty()) {
+        sendBatch(link, takeBatch(link), out);
       }
       link.lastPush = now;
-      link.isBatch &= !link.rumors.isEmpty();
+      link.isBatch = false;
+      link.pushDue = null;
     }
     if (!link.advertised.isEmpty() || !link.requested.isEmpty()) {
       boolean idsAreDue = link.idsDue != null && !link.idsDue.isAfter(now);
       if (idsAreDue) {
-        sendOne(link, List.of(), out);
+        sendOne(link, List.of(), false, out);
       }
     }
-    link.pushDue = link.rumors.isEmpty() ? null : nextPush(link, now);
   }
 
-  /// Returns the time of the next push, which is delayed while the peer's rate limit is exhausted.
-  private Moment nextPush(Link link, Moment now) {
-    if (!link.budget.hasTokens(now)) {
-      return now.plus(link.budget.timeUntilTokens());
+  private void sendBatch(Link link, List<Queued> batch, Consumer<? super Effect> out) {
+    long bulkBytes = 0;
+    for (Queued rumor : batch) {
+      bulkBytes += rumor.isBulk() ? rumor.bytes() : 0;
     }
-    return link.pushDue == null ? now : link.pushDue;
+    if (bulkBytes == 0
+        || bulkBytes < SEPARATE_BULK_BYTES_MIN && !batch.stream().allMatch(Queued::isBulk)) {
+      sendOne(link, rumorsOf(batch, _ -> true), false, out);
+      return;
+    }
+    List<Message.Rumor> small = rumorsOf(batch, each -> !each.isBulk());
+    if (!small.isEmpty()) {
+      sendOne(link, small, false, out);
+    }
+    sendOne(link, rumorsOf(batch, Queued::isBulk), true, out);
   }
 
-  private List<Message.Rumor> takeBatch(Link link) {
-    var taken = new ArrayList<Message.Rumor>();
+  private static List<Message.Rumor> rumorsOf(List<Queued> batch, Predicate<Queued> isIncluded) {
+    var rumors = new ArrayList<Message.Rumor>(batch.size());
+    for (Queued each : batch) {
+      if (isIncluded.test(each)) {
+        rumors.add(each.rumor());
+      }
+    }
+    return rumors;
+  }
+
+  private List<Queued> takeBatch(Link link) {
+    var taken = new ArrayList<Queued>();
     long bytes = 0;
     while (!link.rumors.isEmpty()) {
-      long next = link.rumors.element().changeset().estimatedBytes();
+      long next = link.rumors.element().bytes();
       if (!taken.isEmpty() && bytes + next > limits.pushBytesMax()) {
         break;
       }
@@ -271,14 +356,14 @@ final class PeerSendQueues {
       bytes += next;
     }
     link.bytes -= bytes;
-    link.budget.take(bytes);
     bytesSent += bytes;
     rumorsSent += taken.size();
     return taken;
   }
 
-  /// Sends one message, piggybacking any queued rumor IDs.
-  private void sendOne(Link link, List<Message.Rumor> rumors, Consumer<? super Effect> out) {
+  /// Sends one message. Unless it is bulk data, it takes the queued rumor IDs along.
+  private void sendOne(
+      Link link, List<Message.Rumor> rumors, boolean isBulk, Consumer<? super Effect> out) {
     messagesSent++;
     out.accept(
         new Effect.Send(
@@ -287,13 +372,16 @@ final class PeerSendQueues {
                 self,
                 cluster,
                 rumors,
-                link.advertised,
-                link.requested,
+                isBulk ? List.of() : link.advertised,
+                isBulk ? List.of() : link.requested,
                 List.of(),
-                link.isBatch && !rumors.isEmpty())));
-    link.advertised.clear();
-    link.requested.clear();
-    link.idsDue = null;
+                link.isBatch && !rumors.isEmpty()),
+            isBulk));
+    if (!isBulk) {
+      link.advertised.clear();
+      link.requested.clear();
+      link.idsDue = null;
+    }
   }
 
   /// Returns when the next item is due, or null if nothing is queued.
@@ -306,6 +394,11 @@ final class PeerSendQueues {
     int count = unreportedDrops;
     unreportedDrops = 0;
     return count;
+  }
+
+  /// Returns the number of chunks for which a link had no room.
+  long leftToSync() {
+    return leftToSync;
   }
 
   long rumorsSent() {

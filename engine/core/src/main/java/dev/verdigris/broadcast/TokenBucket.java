@@ -1,7 +1,6 @@
 package dev.verdigris.broadcast;
 
 import dev.verdigris.time.Moment;
-import java.time.Duration;
 
 /// A token bucket that limits a byte rate.
 ///
@@ -27,14 +26,13 @@ final class TokenBucket {
     return bytes > 0;
   }
 
-  void take(long taken) {
-    bytes -= taken;
+  boolean isFull(Moment now) {
+    refill(now);
+    return bytes >= burstBytes;
   }
 
-  /// Returns the time until [#hasTokens] becomes true if nothing more is taken.
-  Duration timeUntilTokens() {
-    double seconds = bytes > 0 ? 0 : (double) (1 - bytes) / bytesPerSecond;
-    return Duration.ofNanos((long) Math.ceil(seconds * NANOS_PER_SECOND));
+  void take(long taken) {
+    bytes -= taken;
   }
 
   private void refill(Moment now) {

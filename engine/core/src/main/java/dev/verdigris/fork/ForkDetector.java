@@ -269,9 +269,9 @@ public final class ForkDetector {
   /// Adds epochs to a push or a batch, their digest to the start of a sync session that has
   /// none, and the emptied versions to a sync server's epochs. Returns any other effect unchanged.
   public Effect withEpochs(Effect effect) {
-    if (effect instanceof Effect.Send(var to, Message.Push push)) {
+    if (effect instanceof Effect.Send(var to, Message.Push push, var isBulk)) {
       List<Epoch> epochs = epochsOf(push.rumors());
-      return epochs.isEmpty() ? effect : new Effect.Send(to, push.withEpochs(epochs));
+      return epochs.isEmpty() ? effect : new Effect.Send(to, push.withEpochs(epochs), isBulk);
     }
     if (effect instanceof Effect.Apply(var batch, _, var pushed, var provisional)
         && !unsaved.isEmpty()) {

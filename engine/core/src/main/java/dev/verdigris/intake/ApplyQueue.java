@@ -8,11 +8,12 @@ import dev.verdigris.model.SeqRange;
 import dev.verdigris.protocol.SyncId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The FIFO queue of changesets to apply. It also tracks which sequence numbers of which versions
+/// The queue of changesets to apply. Small pushed changes overtake a backlog of others. It also tracks which sequence numbers of which versions
 /// are queued or being applied.
 final class ApplyQueue {
   /// @param session the sync session that delivered the changeset; null if it was broadcast
@@ -33,14 +34,22 @@ final class ApplyQueue {
     }
   }
 
-  private final ArrayDeque<Item> broadcast = new ArrayDeque<>();
+  /// A shorter queue is applied in one batch, which delays its small changes very little.
+  private static final long BACKLOG_BYTES_MIN = 256L << 10;
+
+  private final ArrayDeque<Item> small = new ArrayDeque<>();
+  private final ArrayDeque<Item> bulk = new ArrayDeque<>();
   private final ArrayDeque<Item> synced = new ArrayDeque<>();
   private final TreeMap<Key, RangeSet> covered = new TreeMap<>();
+
+  /// Whether the last batch had only small changes although others were waiting. The next one takes those too.
+  private boolean hasPassedOverBacklog;
+
   private long nextNumber;
   private long bytes;
 
   int count() {
-    return broadcast.size() + synced.size();
+    return small.size() + bulk.size() + synced.size();
   }
 
   long bytes() {
@@ -48,7 +57,7 @@ final class ApplyQueue {
   }
 
   boolean isEmpty() {
-    return broadcast.isEmpty() && synced.isEmpty();
+    return count() == 0;
   }
 
   boolean covers(Changeset changeset) {
@@ -58,20 +67,35 @@ final class ApplyQueue {
             .containsAll(full.seqs().first().value(), full.seqs().last().value());
   }
 
-  void add(Changeset changeset, @Nullable SyncId session) {
+  /// Returns the versions of an actor that a single queued or applying changeset has whole.
+  RangeSet wholeVersionsOf(ActorId actor, List<Item> applying) {
+    RangeSet versions = RangeSet.EMPTY;
+    for (Collection<Item> items : List.of(applying, small, bulk, synced)) {
+      for (Item item : items) {
+        if (item.changeset() instanceof Changeset.Full full
+            && full.actor().equals(actor)
+            && full.coversWholeTransaction()) {
+          versions = versions.plus(full.version().value(), full.version().value());
+        }
+      }
+    }
+    return versions;
+  }
+
+  void add(Changeset changeset, @Nullable SyncId session, boolean isBulk) {
     var item = new Item(nextNumber++, changeset, changeset.estimatedBytes(), session);
-    (session == null ? broadcast : synced).add(item);
+    (session != null ? synced : isBulk ? bulk : small).add(item);
     bytes += item.bytes();
     if (changeset instanceof Changeset.Full full) {
       covered.merge(keyOf(full), RangeSet.of(full.seqs()), RangeSet::plus);
     }
   }
 
-  /// Drops the oldest broadcast changeset, which is then no longer covered.
+  /// Drops the oldest broadcast changeset, bulk data first, which is then no longer covered.
   ///
   /// @return false if there is none
   boolean dropOldestBroadcast() {
-    Item oldest = broadcast.poll();
+    Item oldest = bulk.isEmpty() ? small.poll() : bulk.poll();
     if (oldest == null) {
       return false;
     }
@@ -80,33 +104,42 @@ final class ApplyQueue {
     return true;
   }
 
-  /// Removes the oldest changesets up to the batch limits, but at least one. They remain covered
-  /// until [#untrack] is called.
+  /// Removes changesets up to the batch limits, but at least one. They remain covered until [#untrack]
+  /// is called.
   List<Item> takeBatch(IntakeConfig limits) {
+    boolean hasBacklog = bytes >= BACKLOG_BYTES_MIN;
+    boolean takesOnlySmall = hasBacklog && !small.isEmpty() && !hasPassedOverBacklog;
+    hasPassedOverBacklog = takesOnlySmall;
     var batch = new ArrayList<Item>();
     int changes = 0;
     long batchBytes = 0;
-    for (Item next = oldest(); next != null; next = oldest()) {
+    while (takesOnlySmall ? !small.isEmpty() : !isEmpty()) {
+      ArrayDeque<Item> queue =
+          takesOnlySmall
+              ? small
+              : hasBacklog && !(bulk.isEmpty() && synced.isEmpty())
+                  ? older(bulk, synced)
+                  : older(small, older(bulk, synced));
+      Item next = queue.element();
       changes += next.changes();
       batchBytes += next.bytes();
       boolean fits = changes <= limits.batchChangesMax() && batchBytes <= limits.batchBytesMax();
       if (!batch.isEmpty() && !fits) {
         break;
       }
-      (next.session() == null ? broadcast : synced).remove();
+      queue.remove();
       bytes -= next.bytes();
       batch.add(next);
     }
     return batch;
   }
 
-  private @Nullable Item oldest() {
-    Item pushed = broadcast.peek();
-    Item pulled = synced.peek();
-    if (pushed == null || pulled == null) {
-      return pushed == null ? pulled : pushed;
+  /// Returns the queue with the older first item.
+  private static ArrayDeque<Item> older(ArrayDeque<Item> one, ArrayDeque<Item> other) {
+    if (one.isEmpty() || other.isEmpty()) {
+      return one.isEmpty() ? other : one;
     }
-    return pushed.number() < pulled.number() ? pushed : pulled;
+    return one.element().number() < other.element().number() ? one : other;
   }
 
   /// Stops tracking an item. If it was applied, the version vector now covers it; otherwise it can

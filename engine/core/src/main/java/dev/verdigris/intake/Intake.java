@@ -66,6 +66,7 @@ public final class Intake {
   /// The number of changesets queued or being applied per sync session. Zero counts are removed.
   private final TreeMap<SyncId, Integer> unapplied = new TreeMap<>();
 
+  private boolean hasLeftToSync;
   private int unreportedDrops;
   private long queued;
   private long duplicates;
@@ -96,7 +97,9 @@ public final class Intake {
   /// Offers a changeset that a peer pushed. A new changeset is queued until [#flush].
   ///
   /// @param batching [BatchPolicy#OFF] if the changeset must not wait for others
-  public PushResult offerPushed(Changeset.Full changeset, BatchPolicy batching, Moment now) {
+  /// @param isBulk whether other pushed changesets may overtake it
+  public PushResult offerPushed(
+      Changeset.Full changeset, BatchPolicy batching, boolean isBulk, Moment now) {
     if (changeset.actor().equals(self)) {
       // After a restore from backup, peers may have local versions that this node has lost.
       // Accepting them while this node reuses the same numbers would mix two histories.
@@ -111,12 +114,17 @@ public final class Intake {
           ? PushResult.FIRST_SEEN
           : PushResult.DUPLICATE;
     }
+    boolean changesSchema = changeset.changesSchema();
+    if (changesSchema && !hasAllBefore(changeset)) {
+      hasLeftToSync = true;
+      return first ? PushResult.FIRST_SEEN : PushResult.DUPLICATE;
+    }
     if (!traffic.count(batching, now)) {
       endBatch();
     } else if (queue.isEmpty()) {
       delay = batching.delay();
     }
-    queue.add(changeset, null);
+    queue.add(changeset, null, isBulk || changesSchema);
     if (2 * queue.count() >= Math.min(config.batchChangesMax(), config.waitingChangesetsMax())
         || 2 * queue.bytes() >= Math.min(config.batchBytesMax(), config.waitingBytesMax())) {
       endBatch(); // waiting longer would gain nothing, and could overflow the queue
@@ -124,6 +132,26 @@ public final class Intake {
     queued++;
     enforceLimits();
     return first ? PushResult.FIRST_SEEN : PushResult.REQUEUED;
+  }
+
+  /// DDL must not overtake its writer's earlier versions. A migration's `DROP TABLE` would otherwise arrive before
+  /// the copy of that table, which may be lost with the writer.
+  private boolean hasAllBefore(Changeset.Full changeset) {
+    long previous = changeset.version().value() - 1;
+    if (previous == 0) {
+      return true;
+    }
+    RangeSet missing =
+        RangeSet.of(1, previous).minus(versions.get(changeset.actor()).completeVersions());
+    return missing.isEmpty()
+        || queue.wholeVersionsOf(changeset.actor(), applying).containsAll(missing);
+  }
+
+  /// Returns whether a pushed changeset has been left to sync since the last call.
+  public boolean takeLeftToSync() {
+    boolean result = hasLeftToSync;
+    hasLeftToSync = false;
+    return result;
   }
 
   /// Returns whether a rumor was never seen and is therefore worth requesting.
@@ -154,7 +182,7 @@ public final class Intake {
       duplicates++;
       return false;
     }
-    queue.add(changeset, session);
+    queue.add(changeset, session, true);
     endBatch();
     unapplied.merge(session, 1, Integer::sum);
     queued++;

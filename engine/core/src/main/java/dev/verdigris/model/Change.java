@@ -30,6 +30,8 @@ public record Change(
   /// The size of the numeric fields. Table and column name strings are usually shared.
   private static final long FIXED_BYTES = 48;
 
+  private static final long ENCODED_FIXED_BYTES = 8;
+
   public Change {
     Objects.requireNonNull(table);
     Objects.requireNonNull(column);
@@ -38,6 +40,11 @@ public record Change(
   /// Returns the approximate memory use of this change.
   public long estimatedBytes() {
     return FIXED_BYTES + key.bytes().length + column.length() + SqlValue.contentBytes(value);
+  }
+
+  /// Returns about how many bytes this change takes in a message, without its key.
+  public long payloadBytes() {
+    return ENCODED_FIXED_BYTES + SqlValue.contentBytes(value);
   }
 
   public boolean isRow() {

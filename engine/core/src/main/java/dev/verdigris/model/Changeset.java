@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 public sealed interface Changeset {
   ActorId actor();
 
-  /// Returns the approximate memory use, which queue limits and rate limits count.
+  /// Returns the approximate memory use, which queue limits count.
   long estimatedBytes();
 
   /// A whole transaction or one chunk of it.
@@ -78,6 +78,16 @@ public sealed interface Changeset {
       return false;
     }
 
+    /// Returns whether the chunk has a part of a DDL statement.
+    public boolean changesSchema() {
+      for (Change change : changes) {
+        if (change.table().equals(SCHEMA_TABLE)) {
+          return true;
+        }
+      }
+      return false;
+    }
+
     /// Returns whether a broadcast can tell the receivers the dependencies, which follow the context.
     /// Otherwise the chunk is left to sync.
     public boolean isFitForBroadcast() {
@@ -87,6 +97,18 @@ public sealed interface Changeset {
     /// Returns whether this chunk covers the whole transaction.
     public boolean coversWholeTransaction() {
       return seqs.first().value() == 0 && seqs.last().equals(lastSeq);
+    }
+
+    /// Returns about how many bytes the chunk takes in a message, before compression.
+    public long payloadBytes() {
+      long bytes = FIXED_BYTES / 2;
+      Seq row = null;
+      for (Change change : changes) {
+        bytes += change.payloadBytes();
+        bytes += change.seq().equals(row) ? 0 : change.key().bytes().length;
+        row = change.seq();
+      }
+      return bytes;
     }
 
     @Override
@@ -116,6 +138,9 @@ public sealed interface Changeset {
 
   /// The size of the actor ID, version, sequence numbers and timestamp.
   long FIXED_BYTES = 80;
+
+  /// The table with the definitions that clients have created with DDL.
+  String SCHEMA_TABLE = "__vg_schema";
 
   /// The table with the cluster's credentials and revocations.
   String PROTECTED_TABLE = "__vg_protected";

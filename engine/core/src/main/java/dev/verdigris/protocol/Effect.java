@@ -18,7 +18,13 @@ import org.jspecify.annotations.Nullable;
 /// The driver performs effects in order and reports any result as an [Input].
 public sealed interface Effect {
   /// Sends a message on a best-effort basis. The protocols recover from lost messages.
-  record Send(NodeAddress to, Message message) implements Effect {}
+  ///
+  /// @param isBulk whether all other messages for the peer go first
+  record Send(NodeAddress to, Message message, boolean isBulk) implements Effect {
+    public Send(NodeAddress to, Message message) {
+      this(to, message, false);
+    }
+  }
 
   /// Starts a timer, replacing any running timer with the same key.
   record StartTimer(TimerKey key, Duration after) implements Effect {}

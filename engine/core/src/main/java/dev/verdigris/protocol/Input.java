@@ -94,6 +94,9 @@ public sealed interface Input {
 
   record SyncReceived(SyncId session, SyncMessage message) implements Input {}
 
+  /// A part of a large message has arrived, so the peer is not silent.
+  record SyncReceiving(SyncId session) implements Input {}
+
   /// The session's last [Effect.ServeChanges] or [Effect.SendSnapshot] has finished sending.
   record SyncServed(SyncId session) implements Input {}
 

@@ -22,6 +22,7 @@ import dev.verdigris.protocol.EpochState;
 import dev.verdigris.protocol.Event;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.Input;
+import dev.verdigris.protocol.Links;
 import dev.verdigris.protocol.Message;
 import dev.verdigris.protocol.Peer;
 import dev.verdigris.protocol.PersistedMember;
@@ -172,6 +173,11 @@ public final class NodeStateMachine {
     provisional.load(stored);
   }
 
+  /// Makes the pushes of bulk data depend on the driver's links. Call this before [#start].
+  public void useLinks(Links links) {
+    broadcast.useLinks(links);
+  }
+
   /// Starts the protocols. Call this once, before [#handle].
   public void start(Moment now, Consumer<? super Effect> out) {
     clocks.checkLocalClock(out);
@@ -269,6 +275,7 @@ public final class NodeStateMachine {
         syncServer.onAccepted(id, first, snapshotBytes, now, out);
       }
       case Input.SyncReceived(var id, var message) -> onSyncMessage(id, message, now, out);
+      case Input.SyncReceiving(var id) -> syncClient.onReceiving(id, now);
       case Input.SyncServed(var id) -> syncServer.onServed(id, now, out);
       case Input.SyncClosed(var id, var end) -> onSyncClosed(id, end, out);
       case Input.BootstrapResolved(var addresses, var unresolved) ->
@@ -340,11 +347,19 @@ public final class NodeStateMachine {
       provisional.onPushed(rumor.changeset());
       boolean isBatched = push.isBatch() || rumor.changeset().isUrgent();
       boolean mayWait = !isBatched && !broadcast.isRequested(rumor.changeset());
-      switch (intake.offerPushed(rumor.changeset(), mayWait ? batching : BatchPolicy.OFF, now)) {
-        case FIRST_SEEN -> broadcast.relay(rumor, push.sender(), isBatched, now);
+      boolean isBulk = broadcast.isBulk(rumor.changeset(), now);
+      if (isBulk) {
+        syncClient.onBulkPushed(rumor.changeset(), now);
+      }
+      BatchPolicy policy = mayWait ? batching : BatchPolicy.OFF;
+      switch (intake.offerPushed(rumor.changeset(), policy, isBulk, now)) {
+        case FIRST_SEEN -> broadcast.relay(rumor, push.sender(), isBatched, isBulk, now);
         case REQUEUED -> broadcast.onSeen(rumor.changeset());
         case DUPLICATE -> broadcast.onDuplicate(rumor, push.sender(), isBatched, now);
       }
+    }
+    if (intake.takeLeftToSync()) {
+      syncClient.scheduleEarlyRound(now, out);
     }
     for (RumorId id : push.advertised()) {
       if (intake.isUnseen(id)) {

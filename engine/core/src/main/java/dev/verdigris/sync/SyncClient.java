@@ -65,6 +65,9 @@ public final class SyncClient {
   /// The most snapshot downloads attempted. If none completes, the client requests changes instead.
   static final int SNAPSHOTS_MAX = 3;
 
+  /// A node that is following an import takes no snapshot, which would close its clients' connections.
+  private static final Duration SNAPSHOT_PAUSE_AFTER_BULK = Duration.ofHours(1);
+
   /// The weight of a partial version in a request, measured in whole versions.
   private static final int PART_WEIGHT = 16;
 
@@ -88,6 +91,7 @@ public final class SyncClient {
   private final TreeMap<SyncId, ClientSession> draining = new TreeMap<>();
 
   private final SyncWaits waits = new SyncWaits();
+  private final ArrivingVersions arriving = new ArrivingVersions();
 
   /// Whether only one other member was up when the last round began.
   private boolean hasOnePeer;
@@ -107,6 +111,7 @@ public final class SyncClient {
   /// The highest local version that has been reported as lost.
   private DbVersion lostVersionReported = DbVersion.ZERO;
 
+  private @Nullable Moment noSnapshotUntil;
   private int snapshotAttempts;
   private long sessionsOpened;
   private long rounds;
@@ -205,6 +210,14 @@ public final class SyncClient {
     shared.gate().onCompared(succeeded, now, out);
     backoff.reset();
     beginRound(peers, now, out);
+  }
+
+  /// Records that a peer has pushed bulk data.
+  public void onBulkPushed(Changeset.Full chunk, Moment now) {
+    arriving.onPushed(chunk, now);
+    if (catchUp.isCaughtUp()) {
+      noSnapshotUntil = now.plus(SNAPSHOT_PAUSE_AFTER_BULK);
+    }
   }
 
   /// Records that remote changes advanced the version vector. Local writes do not count as sync
@@ -551,6 +564,14 @@ public final class SyncClient {
     return true;
   }
 
+  /// Records that a large message is arriving in a session.
+  public void onReceiving(SyncId id, Moment now) {
+    ClientSession session = sessions.get(id);
+    if (session != null) {
+      session.lastActivityAt = now;
+    }
+  }
+
   /// Returns credit to the session after its changesets have left the apply queue.
   public void grantCredit(SyncId id, int bytes, Moment now, Consumer<? super Effect> out) {
     ClientSession session = sessions.get(id);
@@ -635,10 +656,16 @@ public final class SyncClient {
     }
     List<Need> needs = Needs.between(localState.state(), remote, self);
     List<Need> pieces =
-        Needs.split(needs, config.versionsPerRequest(), config.sizes().piecesPlannedMax());
+        Needs.split(
+            waits.isEmpty() ? arriving.subtractFrom(needs, now) : needs,
+            config.versionsPerRequest(),
+            config.sizes().piecesPlannedMax());
     session.isFarBehind = pieces.size() > 1 || !session.hasAllDifferences();
     session.unrequested.addAll(pieces);
-    if (snapshotAttempts < SNAPSHOTS_MAX && state.snapshotBytes() > 0 && isMissingMostData(needs)) {
+    if (snapshotAttempts < SNAPSHOTS_MAX
+        && state.snapshotBytes() > 0
+        && (noSnapshotUntil == null || now.isAfter(noSnapshotUntil))
+        && isMissingMostData(needs)) {
       session.snapshotBytes = state.snapshotBytes();
     }
   }

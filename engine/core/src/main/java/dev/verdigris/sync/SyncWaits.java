@@ -21,6 +21,10 @@ final class SyncWaits {
     waits.put(id, new Wait(end, hasOlderSessions));
   }
 
+  boolean isEmpty() {
+    return waits.isEmpty();
+  }
+
   void cancel(long id, Consumer<? super Effect> out) {
     if (waits.remove(id) != null) {
       out.accept(new Effect.WaitEnded(id, false, 0));

@@ -229,7 +229,7 @@ class BroadcastCluster {
 
     private void perform(Effect effect) {
       switch (effect) {
-        case Effect.Send(var to, Message.Push push) -> send(hosts.get((int) to.low()), push);
+        case Effect.Send(var to, Message.Push push, _) -> send(hosts.get((int) to.low()), push);
         case Effect.StartTimer(TimerKey.PushDue _, var after) -> {
           long number = nextNumber;
           timer = number;

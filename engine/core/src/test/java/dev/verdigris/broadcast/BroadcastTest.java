@@ -4,13 +4,16 @@ import static dev.verdigris.model.Samples.actor;
 import static dev.verdigris.model.Samples.chunk;
 import static dev.verdigris.model.Samples.completeVersion;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import dev.verdigris.batching.BatchPolicy;
 import dev.verdigris.model.ActorId;
+import dev.verdigris.model.Changeset;
 import dev.verdigris.model.ClusterId;
 import dev.verdigris.model.NodeAddress;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Event;
+import dev.verdigris.protocol.Links;
 import dev.verdigris.protocol.Message;
 import dev.verdigris.protocol.Peer;
 import dev.verdigris.protocol.RelayInstruction;
@@ -45,24 +48,20 @@ class BroadcastTest {
         new SplittableRandom(seed));
   }
 
-  private static BroadcastConfig config(long bytesPerSecond, long burstBytes, int pendingMax) {
+  private static BroadcastConfig config(int pendingMax) {
     return new BroadcastConfig(
         BroadcastConfig.Mode.GOSSIP,
         TreeConfig.DEFAULT,
         new GossipConfig(3, 2, 10, 3, 1, Duration.ofMillis(500)),
-        limits(bytesPerSecond, burstBytes, pendingMax, 1L << 30),
-        BatchPolicy.DEFAULT);
+        limits(pendingMax),
+        BatchPolicy.DEFAULT,
+        BulkClassifier.Limits.DEFAULT);
   }
 
-  private static BroadcastLimits limits(
-      long bytesPerSecond, long burstBytes, int pendingMax, long peerBytesPerSecond) {
+  private static BroadcastLimits limits(int pendingMax) {
     return new BroadcastLimits(
-        bytesPerSecond,
-        burstBytes,
         pendingMax,
         1L << 20,
-        peerBytesPerSecond,
-        peerBytesPerSecond,
         1L << 30,
         64L << 10,
         Duration.ofSeconds(10),
@@ -79,7 +78,7 @@ class BroadcastTest {
   }
 
   private static BroadcastConfig config() {
-    return config(1L << 20, 1L << 20, 100);
+    return config(100);
   }
 
   /// Returns peers 1 to `count`, nearest first.
@@ -226,7 +225,7 @@ class BroadcastTest {
 
   @Test
   void pushRespectsByteLimit() {
-    Broadcast broadcast = broadcast(config(1L << 30, 1L << 30, 100));
+    Broadcast broadcast = broadcast(config(100));
     for (int version = 1; version <= 20; version++) {
       broadcast.originate(chunk(SELF, version, 0, 199, 199), now);
     }
@@ -245,37 +244,8 @@ class BroadcastTest {
   }
 
   @Test
-  void rateLimitHoldsOverTime() {
-    long size = chunk(SELF, 1, 0, 9, 9).estimatedBytes();
-    Broadcast broadcast = broadcast(config(10 * size, size, 1_000));
-    for (int version = 1; version <= 100; version++) {
-      broadcast.originate(chunk(SELF, version, 0, 9, 9), now);
-    }
-    int sent = 0;
-    do {
-      flush(broadcast, peers(1));
-      sent += rumors().size();
-    } while (fireTimer(broadcast));
-    assertThat(sent).isEqualTo(100);
-    assertThat(now.since(Moment.START)).isBetween(Duration.ofSeconds(9), Duration.ofSeconds(11));
-  }
-
-  @Test
-  void backlogSendsLeastSentChangesetFirst() {
-    long size = completeVersion(SELF, 1).estimatedBytes();
-    Broadcast broadcast = broadcast(config(size, 1, 1_000));
-    broadcast.originate(completeVersion(SELF, 1), now);
-    flush(broadcast, peers(40));
-    // Version 1 is due again once the token bucket has refilled; version 2 has never been sent.
-    now = now.plus(Duration.ofSeconds(20));
-    broadcast.originate(completeVersion(SELF, 2), now);
-    flush(broadcast, peers(40));
-    assertThat(rumors()).extracting(rumor -> rumor.changeset().version().value()).containsOnly(2L);
-  }
-
-  @Test
   void fullBacklogDropsMostSentChangesetAndReportsIt() {
-    Broadcast broadcast = broadcast(config(1L << 20, 1L << 20, 2));
+    Broadcast broadcast = broadcast(config(2));
     broadcast.originate(completeVersion(SELF, 1), now);
     flush(broadcast, peers(40));
     broadcast.originate(completeVersion(SELF, 2), now);
@@ -318,20 +288,56 @@ class BroadcastTest {
         .toList();
   }
 
+  /// Returns a chunk of a transaction that is bulk data.
+  private static Changeset.Full bulkChunk(long version, int index) {
+    return chunk(SELF, version, 500L * index, 500L * index + 499, 99_999);
+  }
+
   @Test
-  void perPeerRateLimitDelaysChangesetsWithoutDroppingThem() {
-    long size = chunk(SELF, 1, 0, 199, 199).estimatedBytes();
-    Broadcast broadcast = broadcast(config().with(limits(1L << 30, 1L << 30, 1_000, size)));
-    for (int version = 1; version <= 10; version++) {
-      broadcast.originate(chunk(SELF, version, 0, 199, 199), now);
-    }
-    int sent = 0;
-    do {
-      flush(broadcast, peers(2));
-      sent += rumors().size();
-    } while (fireTimer(broadcast));
-    assertThat(sent).isEqualTo(20);
-    assertThat(now.since(Moment.START)).isGreaterThan(Duration.ofSeconds(4));
+  void linkWithABacklogGetsSmallChangesButNoBulkData() {
+    Broadcast broadcast = broadcast(config());
+    broadcast.useLinks(peer -> Duration.ofMillis(peer.low() == 1 ? 500 : 0));
+    broadcast.originate(bulkChunk(1, 0), now);
+    broadcast.originate(completeVersion(SELF, 2), now);
+
+    flush(broadcast, peers(2));
+
+    assertThat(sends())
+        .extracting(send -> send.to().low(), Effect.Send::isBulk)
+        .containsExactlyInAnyOrder(tuple(1L, false), tuple(2L, false), tuple(2L, true));
+  }
+
+  @Test
+  void lastOmittedChunkFollowsWhenTheLinkHasRoom() {
+    Broadcast broadcast = broadcast(config());
+    broadcast.useLinks(_ -> Duration.ofSeconds(1));
+    broadcast.originate(bulkChunk(1, 0), now);
+    broadcast.originate(bulkChunk(2, 0), now);
+    flush(broadcast, peers(1));
+    now = now.plus(Duration.ofMillis(200));
+    flush(broadcast, peers(1));
+    assertThat(rumors()).isEmpty();
+
+    broadcast.useLinks(Links.UNLIMITED);
+    now = now.plus(Duration.ofMillis(200));
+    flush(broadcast, peers(1));
+
+    assertThat(rumors()).extracting(Message.Rumor::changeset).containsExactly(bulkChunk(2, 0));
+  }
+
+  @Test
+  void versionWhoseFirstChunkWasPushedIsPushedWhole() {
+    Broadcast broadcast = broadcast(config());
+    broadcast.originate(bulkChunk(1, 0), now);
+    flush(broadcast, peers(1));
+    broadcast.useLinks(_ -> Duration.ofSeconds(1));
+    now = now.plus(Duration.ofMillis(100));
+
+    broadcast.originate(bulkChunk(1, 1), now);
+    broadcast.originate(bulkChunk(2, 0), now);
+    flush(broadcast, peers(1));
+
+    assertThat(rumors()).extracting(Message.Rumor::changeset).containsExactly(bulkChunk(1, 1));
   }
 
   @Test

@@ -65,7 +65,7 @@ class PlumtreeTest {
         now,
         effect -> {
           switch (effect) {
-            case Effect.Send(_, Message.Push push) -> pushes.add(push);
+            case Effect.Send(_, Message.Push push, _) -> pushes.add(push);
             case Effect.StartTimer(TimerKey.PushDue _, var after) -> timer = now.plus(after);
             default -> {}
           }
@@ -118,12 +118,8 @@ class PlumtreeTest {
       int cacheEntriesMax, int responsesMax, int missingMax, int missingPerPeerMax) {
     BroadcastLimits all = BroadcastLimits.DEFAULT;
     return new BroadcastLimits(
-        all.bytesPerSecond(),
-        all.burstBytes(),
         all.pendingMax(),
         all.pendingBytesMax(),
-        all.peerBytesPerSecond(),
-        all.peerBurstBytes(),
         all.peerWaitingBytesMax(),
         all.pushBytesMax(),
         all.cacheTtl(),
@@ -371,7 +367,7 @@ class PlumtreeTest {
     broadcast.flush(
         now,
         effect -> {
-          if (effect instanceof Effect.Send(var to, Message.Push push)
+          if (effect instanceof Effect.Send(var to, Message.Push push, _)
               && to.equals(peer.address())) {
             sent.add(push);
           }
@@ -479,40 +475,6 @@ class PlumtreeTest {
         .allMatch(push -> push.rumors().isEmpty() && push.requested().isEmpty());
   }
 
-  @Test
-  void advertisementsAndRequestsBypassRateLimit() {
-    Broadcast broadcast =
-        broadcast(
-            new BroadcastLimits(
-                1,
-                1,
-                100,
-                1L << 20,
-                1,
-                1,
-                1L << 20,
-                64L << 10,
-                Duration.ofSeconds(10),
-                100,
-                1L << 20,
-                32,
-                100,
-                50,
-                1_024));
-    broadcast.originate(chunk(SELF, 1, 0, 99, 99), now);
-    flush(broadcast); // The rate limit is now exhausted for hours.
-    broadcast.originate(chunk(SELF, 2, 0, 99, 99), now);
-    RumorId missing = RumorId.of(completeVersion(actor(9), 1));
-    broadcast.onAdvertised(missing, NEAR.actor(), now);
-    flush(broadcast);
-    now = now.plus(Duration.ofMillis(200));
-    List<Message.Push> sent = flush(broadcast);
-    assertThat(requested(sent)).contains(missing);
-    assertThat(sent)
-        .anyMatch(push -> push.advertised().stream().anyMatch(id -> id.version().value() == 2));
-    assertThat(rumors(sent)).isEmpty();
-  }
-
   /// For any slice that a peer specifies, a new rumor is relayed to each peer at most once.
   @Test
   void noRelayInstructionCausesTwoPushesToOnePeer() {
@@ -543,7 +505,7 @@ class PlumtreeTest {
       broadcast.flush(
           now,
           effect -> {
-            if (effect instanceof Effect.Send(var to, Message.Push push)
+            if (effect instanceof Effect.Send(var to, Message.Push push, _)
                 && !push.rumors().isEmpty()) {
               receivers.add(to);
             }
@@ -720,6 +682,7 @@ class PlumtreeTest {
   private long cachedAfter(int versions, int requestInterval) {
     Broadcast broadcast = broadcast();
     for (int version = 1; version <= versions; version++) {
+      now = now.plus(Duration.ofMillis(2)); // Bulk data would not be cached.
       broadcast.originate(completeVersion(SELF, version), now);
       if (version % requestInterval == 0) {
         broadcast.onRequested(RumorId.of(completeVersion(SELF, version)), NEAR.actor(), now);

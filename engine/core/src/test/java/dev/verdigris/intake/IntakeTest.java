@@ -12,9 +12,14 @@ import dev.verdigris.batching.BatchPolicy;
 import dev.verdigris.intake.Intake.PushResult;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
+import dev.verdigris.model.Change;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
+import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.RangeSet;
+import dev.verdigris.model.Seq;
+import dev.verdigris.model.SeqRange;
+import dev.verdigris.model.SqlValue;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Event;
@@ -44,11 +49,11 @@ class IntakeTest {
     return new Intake(new IntakeConfig(waitingMax, 1L << 20, batchMax, 1L << 20), SELF, view, 4);
   }
 
-  /// Ends the step and returns the batch that it starts, or an empty list.
   private static Intake.PushResult push(Intake intake, Changeset.Full changeset) {
-    return intake.offerPushed(changeset, BatchPolicy.OFF, Moment.START);
+    return intake.offerPushed(changeset, BatchPolicy.OFF, false, Moment.START);
   }
 
+  /// Ends the step and returns the batch that it starts, or an empty list.
   private List<Changeset> flush(Intake intake) {
     effects.clear();
     intake.flush(effects::add);
@@ -66,6 +71,24 @@ class IntakeTest {
       }
     }
     versionVector.publish(pending).forEach(view::update);
+  }
+
+  @Test
+  void schemaChangeIsRelayedButNotAppliedBeforeItsWritersEarlierVersions() {
+    Intake intake = intake(100, 100);
+    var key = PackedKey.pack(List.of(SqlValue.of(1)));
+    var row = new Change(Changeset.SCHEMA_TABLE, key, "definition", SqlValue.of(1), 1, 1, Seq.ZERO);
+    var drop =
+        new Changeset.Full(
+            A, new DbVersion(2), List.of(row), SeqRange.upTo(Seq.ZERO), Seq.ZERO, new Timestamp(1));
+
+    assertThat(push(intake, drop)).isEqualTo(Intake.PushResult.FIRST_SEEN);
+    assertThat(flush(intake)).isEmpty();
+    assertThat(intake.takeLeftToSync()).isTrue();
+
+    push(intake, completeVersion(A, 1));
+    push(intake, drop);
+    assertThat(flush(intake)).containsExactly(completeVersion(A, 1), drop);
   }
 
   @Test

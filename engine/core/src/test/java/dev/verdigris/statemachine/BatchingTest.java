@@ -52,7 +52,7 @@ class BatchingTest {
   }
 
   private void observe(Effect effect, Moment now) {
-    if (effect instanceof Effect.Send(_, Message.Push push)) {
+    if (effect instanceof Effect.Send(_, Message.Push push, _)) {
       messages++;
       requests += push.requested().size();
     } else if (effect instanceof Effect.OpenSync) {

@@ -205,7 +205,7 @@ class HostilePeerTest {
 
     private void perform(Effect effect) {
       switch (effect) {
-        case Effect.Send(_, var message) -> MessageCodec.encode(message);
+        case Effect.Send(_, var message, _) -> MessageCodec.encode(message);
         case Effect.SendSync(var id, var message) -> {
           assertThat(sessions).contains(id);
           SyncCodec.encode(message);

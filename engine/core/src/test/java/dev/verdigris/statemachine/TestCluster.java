@@ -150,7 +150,7 @@ final class TestCluster {
     private void perform(Effect effect) {
       observer.accept(this, effect);
       switch (effect) {
-        case Effect.Send(var to, var message) -> send(to, message);
+        case Effect.Send(var to, var message, _) -> send(to, message);
         case Effect.StartTimer(var key, var after) -> {
           long token = nextNumber++;
           timers.put(key, token);

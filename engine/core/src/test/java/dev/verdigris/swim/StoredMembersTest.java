@@ -176,7 +176,7 @@ class StoredMembersTest {
   }
 
   private void record(Effect effect) {
-    if (effect instanceof Effect.Send(_, Message.SwimPacket packet)) {
+    if (effect instanceof Effect.Send(_, Message.SwimPacket packet, _)) {
       sent.add(packet);
     }
   }

@@ -164,7 +164,7 @@ final class SwimCluster {
         trace = trace * 31 + (now + " " + index + " " + effect).hashCode();
       }
       switch (effect) {
-        case Effect.Send(var to, var message) -> transmit(this, to, message);
+        case Effect.Send(var to, var message, _) -> transmit(this, to, message);
         case Effect.StartTimer(var key, var after) -> {
           long number = sequence++;
           timers.put(key, number);

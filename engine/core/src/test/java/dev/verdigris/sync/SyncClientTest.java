@@ -56,6 +56,8 @@ class SyncClientTest {
   private final LagTracker lag = new LagTracker(SELF, view, clock);
   private final ProvisionalVersions provisional =
       new ProvisionalVersions(SELF, view, Duration.ofMinutes(1));
+  private final CatchUpTracker catchUp =
+      new CatchUpTracker(SELF, new CachedSyncState(view), provisional, Duration.ZERO, List.of());
   private final SyncClient client =
       new SyncClient(
           SyncConfig.DEFAULT,
@@ -65,8 +67,7 @@ class SyncClientTest {
           lag,
           new SharedState(
               IDENTITY, TombstoneGcState.NEW, Duration.ZERO, _ -> RangeSet.EMPTY, clock),
-          new CatchUpTracker(
-              IDENTITY.actor(), new CachedSyncState(view), provisional, Duration.ZERO, List.of()),
+          catchUp,
           peers -> peers,
           clock,
           new SplittableRandom(1));
@@ -236,6 +237,18 @@ class SyncClientTest {
     flush(PEERS);
     stateWithSnapshot(FIRST, 100);
     assertThat(requested()).containsExactly(new Need.Whole(A, VersionRange.of(61, 100)));
+  }
+
+  @Test
+  void caughtUpNodeFollowsAnImportWithoutASnapshot() {
+    catchUp.onContactsResolved(List.of(), false);
+    catchUp.flush(List::of, now, effects::add);
+    client.onBulkPushed(Samples.completeVersion(A, 100), now);
+    flush(PEERS);
+
+    stateWithSnapshot(FIRST, 100);
+
+    assertThat(requested()).containsExactly(new Need.Whole(A, VersionRange.of(1, 99)));
   }
 
   @Test

@@ -84,6 +84,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.function.Consumer;
+import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// Assembles the replication engine on one write connection.
@@ -530,6 +531,18 @@ public final class Engine implements AutoCloseable {
   @FunctionalInterface
   public interface CapturedRowVisitor {
     void visit(String table, byte[] bytes, int start, int end);
+  }
+
+  /// Passes each run of captured rows of one table to the visitor, with its length.
+  public void countCaptured(ObjIntConsumer<String> visitor) {
+    TouchedRows touched = capture.touched();
+    int first = 0;
+    for (int end = 1; end <= touched.count(); end++) {
+      if (end == touched.count() || touched.table(end) != touched.table(first)) {
+        visitor.accept(tables.byId(touched.table(first)).name(), end - first);
+        first = end;
+      }
+    }
   }
 
   /// Passes each captured row to the visitor.

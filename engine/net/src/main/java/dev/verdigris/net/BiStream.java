@@ -15,7 +15,7 @@ public interface BiStream extends AutoCloseable {
   /// [TransportLimits#biBufferedBytes] are already waiting to be sent.
   ///
   /// @param frame 1 to [TransportLimits#biFrameBytes] bytes; must not be modified afterwards
-  /// @throws java.net.SocketTimeoutException if the queue stays full for `timeout`; the frame was
+  /// @throws java.net.SocketTimeoutException if the queue stays full, and nothing leaves it, for `timeout`; the frame was
   ///     not queued
   /// @throws IOException if the stream is closed or has failed
   void write(byte[] frame, Duration timeout) throws IOException, InterruptedException;
@@ -26,6 +26,9 @@ public interface BiStream extends AutoCloseable {
   ///     read again
   /// @throws IOException if the stream was closed or reset before the peer finished
   byte @Nullable [] read(Duration timeout) throws IOException, InterruptedException;
+
+  /// Returns the time since data last arrived, even a part of a frame.
+  Duration silence();
 
   /// Resets the stream when `admission` rejects the size of an incoming frame, before the frame is
   /// buffered. It is called on an event loop, so it must not block.

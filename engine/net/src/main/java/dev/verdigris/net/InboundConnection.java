@@ -105,6 +105,7 @@ final class InboundConnection extends ChannelInboundHandlerAdapter
     }
     from = address;
     established = true;
+    BulkPacer.install(quic);
     if (route != null) {
       route.onConnectionAuthenticated();
     }

@@ -44,5 +44,10 @@ final class InboundRoute extends Route {
   }
 
   @Override
+  int udpBytesMin() {
+    return 0;
+  }
+
+  @Override
   void onUnused() {} // an open tunnel is a user
 }

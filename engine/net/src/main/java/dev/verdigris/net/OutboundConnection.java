@@ -12,6 +12,7 @@ import io.netty.handler.codec.quic.QuicConnectionCloseEvent;
 import io.netty.handler.codec.quic.QuicConnectionPathStats;
 import io.netty.handler.codec.quic.QuicStreamChannel;
 import io.netty.handler.codec.quic.QuicStreamLimitChangedEvent;
+import io.netty.handler.codec.quic.QuicStreamPriority;
 import io.netty.handler.codec.quic.QuicStreamType;
 import io.netty.util.AttributeKey;
 import io.netty.util.concurrent.Future;
@@ -41,6 +42,14 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter
   /// since QUIC buffers a congestion window itself, but make each acknowledgement more expensive.
   private static final int MESSAGES_IN_FLIGHT_MAX = 16;
 
+  /// The part of that limit that bulk data may use. The rest waits in the outbox, whose delay the protocols see.
+  private static final int BULK_IN_FLIGHT_MAX = 4;
+
+  private static final int BULK_BYTES_IN_FLIGHT_MAX = 64 << 10;
+
+  /// QUIC gives other streams the lowest urgency.
+  private static final QuicStreamPriority URGENT = new QuicStreamPriority(0, true);
+
   /// No packet is in flight after this many idle round trips and at least `QUIET_MIN_NANOS`.
   /// Otherwise the probe timeout (RFC 9002 section 6.2) would have caused a retransmission.
   private static final int QUIET_ROUND_TRIPS = 4;
@@ -62,6 +71,10 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter
   private @Nullable ScheduledFuture<?> timer;
   private long sampleDueNanos;
   private long receivedPackets;
+
+  /// Includes the time in the queues of a congested path.
+  private long smoothedRttNanos;
+
   private boolean established;
   private boolean ended;
   private boolean pumping;
@@ -69,6 +82,8 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter
   private boolean isReplaced;
   private int messageBytesInFlight;
   private int messagesInFlight;
+  private int bulkInFlight;
+  private int bulkBytesInFlight;
   private int datagramBytesMax;
   private @Nullable Unreachable failure;
 
@@ -95,7 +110,7 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter
   }
 
   void dial() {
-    route.expectResponse(0);
+    route.onDial();
     timer =
         loop.schedule(
             this::onDialTimeout, context.times().connectTimeout().toNanos(), TimeUnit.NANOSECONDS);
@@ -142,14 +157,20 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter
         open(quic, request);
       }
       while (messagesInFlight < MESSAGES_IN_FLIGHT_MAX
-          && messageBytesInFlight < context.limits().uniBytesInFlight()
+          && messageBytesInFlight - bulkBytesInFlight < context.limits().uniBytesInFlight()
           && quic.peerAllowedStreams(QuicStreamType.UNIDIRECTIONAL) > 0) {
-        var message = outbox.nextMessage();
+        var message = outbox.nextMessage(false);
+        if (message == null
+            && bulkInFlight < BULK_IN_FLIGHT_MAX
+            && bulkBytesInFlight < BULK_BYTES_IN_FLIGHT_MAX) {
+          message = outbox.nextMessage(true);
+        }
         if (message == null) {
           break;
         }
         send(quic, message);
       }
+      outbox.recordBulkInFlight(bulkBytesInFlight, BulkPacer.of(quic).bytesPerSecond());
     } finally {
       pumping = false;
     }
@@ -245,6 +266,7 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter
       fail(new Unreachable(Reason.BAD_CERTIFICATE, objection.get()));
     } else if (!established) {
       established = true;
+      BulkPacer.install(quic);
       context.trust().recordAccepted(peer.address());
       stopTimer();
       context.connections().add(this, loop);
@@ -365,7 +387,7 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter
 
   private void expectResponse() {
     if (!ended) {
-      route.expectResponse(peer.minRttNanos());
+      route.expectResponse(Math.max(peer.minRttNanos(), smoothedRttNanos));
     }
   }
 
@@ -373,8 +395,13 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter
     expectResponse();
     messagesInFlight++;
     messageBytesInFlight += message.bytes();
+    boolean isBulk = message.isBulk();
+    if (isBulk) {
+      bulkInFlight++;
+      bulkBytesInFlight += message.bytes();
+    }
     long now = System.nanoTime();
-    boolean isSmall = message.bytes() <= StreamPool.MESSAGE_BYTES_MAX;
+    boolean isSmall = !isBulk && message.bytes() <= StreamPool.MESSAGE_BYTES_MAX;
     QuicStreamChannel pooled = isSmall ? streamPool.acquire(now, peer.minRttNanos()) : null;
     if (pooled != null) {
       write(pooled, message, false);
@@ -385,33 +412,48 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter
         .addListener(
             opened -> {
               if (!opened.isSuccess()) {
-                onSent(message.bytes(), opened);
+                onSent(message.bytes(), isBulk, opened);
                 return;
               }
               var stream = (QuicStreamChannel) opened.getNow();
+              if (!isBulk) {
+                stream.updatePriority(URGENT);
+              }
               write(stream, message, !(isSmall && streamPool.offer(stream, now)));
             });
   }
 
   private void write(QuicStreamChannel stream, Outbox.Message message, boolean isLast) {
     int length = message.bytes(); // The listener must not retain the frames.
+    boolean isBulk = message.isBulk();
     ByteBuf bytes = stream.alloc().directBuffer(length);
     for (byte[] frame : message.frames()) {
       bytes.writeInt(frame.length).writeBytes(frame);
     }
-    stream
-        .writeAndFlush(new DefaultQuicStreamFrame(bytes, isLast))
-        .addListener(
-            written -> {
-              if (!written.isSuccess()) {
-                streamPool.remove(stream); // the peer may have rejected the stream
-                stream.close();
-              }
-              onSent(length, written);
-            });
+    PacedWriter.Listener listener =
+        (_, endsMessage, written) -> {
+          if (!written.isSuccess()) {
+            streamPool.remove(stream); // the peer may have rejected the stream
+            stream.close();
+          }
+          if (endsMessage) {
+            onSent(length, isBulk, written);
+          }
+        };
+    if (isBulk) {
+      new PacedWriter(stream).write(bytes, isLast, listener);
+    } else {
+      stream
+          .writeAndFlush(new DefaultQuicStreamFrame(bytes, isLast))
+          .addListener(written -> listener.onWritten(length, true, written));
+    }
   }
 
-  private void onSent(int bytes, Future<?> outcome) {
+  private void onSent(int bytes, boolean isBulk, Future<?> outcome) {
+    if (isBulk) {
+      bulkInFlight--;
+      bulkBytesInFlight -= bytes;
+    }
     messagesInFlight--;
     messageBytesInFlight -= bytes;
     peer.recordUse();
@@ -493,6 +535,7 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter
 
   private void inspectPath(QuicChannel quic, QuicConnectionPathStats stats) {
     peer.recordRtt(stats.rtt());
+    smoothedRttNanos = stats.rtt();
     if (context.config().maxMtuBytes() == 0 && stats.pmtu() > 0) {
       datagramBytesMax = (int) stats.pmtu() - TransportConfig.DATAGRAM_OVERHEAD_BYTES;
     }

@@ -45,9 +45,18 @@ final class OutboundRoute extends Route {
   private long timeoutNanos;
   private int timeouts;
 
+  /// Whether a UDP packet has arrived since the last dial began.
+  private boolean hasReceivedUdp;
+
   OutboundRoute(TransportContext context, Routes routes, InetSocketAddress peer) {
     super(routes, peer);
     this.context = context;
+  }
+
+  /// Records that the first packet of a handshake is about to be sent.
+  void onDial() {
+    hasReceivedUdp = false;
+    expectResponse(0);
   }
 
   /// Records that a packet was sent that the peer must acknowledge.
@@ -68,6 +77,7 @@ final class OutboundRoute extends Route {
 
   @Override
   void onUdpPacket() {
+    hasReceivedUdp = true;
     stopTimer();
     closeTunnel();
   }
@@ -75,6 +85,13 @@ final class OutboundRoute extends Route {
   @Override
   boolean sendsOverUdp() {
     return true;
+  }
+
+  /// A path that drops the 1,200 bytes of a handshake cannot carry QUIC. If smaller packets got a response
+  /// there, the tunnel would close, and all larger messages would stall.
+  @Override
+  int udpBytesMin() {
+    return hasTunnel() && !hasReceivedUdp ? TransportConfig.MTU_BYTES_MIN : 0;
   }
 
   @Override

@@ -3,7 +3,6 @@ package dev.verdigris.net;
 import dev.verdigris.net.MalformedFrameException.Reason;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.handler.codec.quic.DefaultQuicStreamFrame;
 import io.netty.handler.codec.quic.QuicStreamChannel;
 import io.netty.handler.codec.quic.QuicStreamFrame;
 import io.netty.util.concurrent.Future;
@@ -46,6 +45,10 @@ final class QuicBiStream extends ChannelInboundHandlerAdapter implements BiStrea
   private boolean hasReadFin;
   private boolean hasRejectedFrame;
   private boolean lingering;
+  private @Nullable PacedWriter writer;
+
+  /// Written only by the event loop.
+  private volatile long lastArrivalNanos = System.nanoTime();
 
   private volatile IntPredicate admission = _ -> true;
   private volatile IntPredicate filter = _ -> true;
@@ -87,12 +90,14 @@ final class QuicBiStream extends ChannelInboundHandlerAdapter implements BiStrea
         if (nanos <= 0) {
           throw new SocketTimeoutException(remote + " accepted no data for " + timeout);
         }
+        int before = unsentBytes;
         nanos = changed.awaitNanos(nanos);
+        nanos = unsentBytes < before ? timeout.toNanos() : nanos;
       }
       if (failure != null) {
         throw new IOException(failure);
       }
-      unsentBytes += frame.length;
+      unsentBytes += FrameReader.PREFIX_BYTES + frame.length;
     } finally {
       lock.unlock();
     }
@@ -136,6 +141,11 @@ final class QuicBiStream extends ChannelInboundHandlerAdapter implements BiStrea
   }
 
   @Override
+  public Duration silence() {
+    return Duration.ofNanos(System.nanoTime() - lastArrivalNanos);
+  }
+
+  @Override
   public void setFrameAdmission(IntPredicate next) {
     admission = next;
   }
@@ -158,6 +168,7 @@ final class QuicBiStream extends ChannelInboundHandlerAdapter implements BiStrea
         return;
       }
       finished = true;
+      unsentBytes += FrameReader.PREFIX_BYTES;
     } finally {
       lock.unlock();
     }
@@ -214,6 +225,7 @@ final class QuicBiStream extends ChannelInboundHandlerAdapter implements BiStrea
   public void channelRead(ChannelHandlerContext ctx, Object message) {
     var quicFrame = (QuicStreamFrame) message;
     hasReadFin |= quicFrame.hasFin();
+    lastArrivalNanos = System.nanoTime();
     try {
       reader.read(quicFrame.content(), this::onFrame);
       if (hasRejectedFrame) {
@@ -312,10 +324,10 @@ final class QuicBiStream extends ChannelInboundHandlerAdapter implements BiStrea
     var stream = channel();
     var buffer = stream.alloc().directBuffer(FrameReader.PREFIX_BYTES + frame.length);
     buffer.writeInt(frame.length).writeBytes(frame);
-    int length = frame.length; // The listener must not retain the frame.
-    stream
-        .writeAndFlush(new DefaultQuicStreamFrame(buffer, fin))
-        .addListener(written -> onWritten(length, written));
+    if (writer == null) {
+      writer = new PacedWriter(stream);
+    }
+    writer.write(buffer, fin, (bytes, _, written) -> onWritten(bytes, written));
   }
 
   private void onWritten(int bytes, Future<?> written) {

@@ -6,6 +6,7 @@ import io.netty.channel.EventLoop;
 import io.netty.handler.codec.quic.QuicChannel;
 import io.netty.handler.codec.quic.QuicClientCodecBuilder;
 import io.netty.handler.codec.quic.QuicCodecBuilder;
+import io.netty.handler.codec.quic.QuicCongestionControlAlgorithm;
 import io.netty.handler.codec.quic.QuicServerCodecBuilder;
 import io.netty.handler.codec.quic.QuicStreamChannel;
 import java.util.concurrent.TimeUnit;
@@ -67,6 +68,7 @@ final class QuicCodecs {
         .discoverPmtu(config.maxMtuBytes() == 0)
         .maxAckDelay(DeferredAcks.ADVERTISED_DELAY.toMillis(), TimeUnit.MILLISECONDS)
         .initialMaxData(CONNECTION_WINDOW_BYTES)
+        .congestionControlAlgorithm(QuicCongestionControlAlgorithm.BBR)
         .hystart(false) // it left slow start at the first burst: 4 to 8 times slower
         .activeMigration(false)
         .datagram(DATAGRAMS_QUEUED_MAX, DATAGRAMS_QUEUED_MAX);

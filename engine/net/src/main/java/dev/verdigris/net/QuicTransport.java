@@ -217,6 +217,21 @@ public final class QuicTransport implements AutoCloseable {
   ///
   /// @param frames each 1 to [TransportLimits#uniFrameBytes] bytes; must not be modified afterwards
   public void sendUni(InetSocketAddress to, byte[]... frames) {
+    sendUni(to, false, frames);
+  }
+
+  /// Like [#sendUni], but every other message for the peer goes first.
+  public void sendBulk(InetSocketAddress to, byte[] frame) {
+    sendUni(to, true, frame);
+  }
+
+  /// Returns how long the oldest message for a peer has waited or, if that is longer, how long all will take to send.
+  public Duration queueDelay(InetSocketAddress to) {
+    Peer peer = peers.get(to);
+    return Duration.ofNanos(peer == null ? 0 : peer.outbox().queueDelayNanos(System.nanoTime()));
+  }
+
+  private void sendUni(InetSocketAddress to, boolean isBulk, byte[]... frames) {
     int bytes = 0;
     for (byte[] frame : frames) {
       if (frame.length == 0 || frame.length > context.limits().uniFrameBytes()) {
@@ -228,7 +243,7 @@ public final class QuicTransport implements AutoCloseable {
     if (bytes == 0) {
       throw new IllegalArgumentException("a message must have at least one frame");
     }
-    var message = new Outbox.Message(List.of(frames), bytes);
+    var message = new Outbox.Message(List.of(frames), bytes, isBulk, System.nanoTime());
     if (!withPeer(to, peer -> peer.sendMessage(message))) {
       context.counters().countUniDropped(bytes);
     }

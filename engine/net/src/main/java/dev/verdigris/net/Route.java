@@ -5,6 +5,7 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -52,6 +53,9 @@ abstract sealed class Route permits InboundRoute, OutboundRoute {
   /// Returns whether the next packet is sent over UDP.
   abstract boolean sendsOverUdp();
 
+  /// Returns the size to which a packet is padded for UDP, which makes a small one unreadable.
+  abstract int udpBytesMin();
+
   /// Called once, when the last user has released this route.
   abstract void onUnused();
 
@@ -93,7 +97,8 @@ abstract sealed class Route permits InboundRoute, OutboundRoute {
 
   final void repeatLatestOverUdp() {
     if (!recent.isEmpty()) {
-      routes.sendOverUdp(remote, recent.getLast().bytes);
+      byte[] latest = recent.getLast().bytes;
+      routes.sendOverUdp(remote, Arrays.copyOf(latest, Math.max(latest.length, udpBytesMin())));
     }
   }
 

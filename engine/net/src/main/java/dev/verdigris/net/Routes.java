@@ -105,6 +105,14 @@ final class Routes extends ChannelDuplexHandler {
         ctx.executor().execute(promise::trySuccess);
         return;
       }
+      int padding = route.udpBytesMin() - packet.content().readableBytes();
+      if (padding > 0) {
+        ByteBuf padded = ctx.alloc().directBuffer(route.udpBytesMin());
+        padded.writeBytes(packet.content()).writeZero(padding);
+        ctx.write(packet.replace(padded), promise);
+        packet.release();
+        return;
+      }
     }
     ctx.write(packet, promise);
   }

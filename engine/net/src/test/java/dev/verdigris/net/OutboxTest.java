@@ -20,9 +20,9 @@ class OutboxTest {
     for (int bytes : new int[] {40, 41, 42, 43}) {
       outbox.addMessage(message(bytes));
     }
-    assertThat(outbox.nextMessage()).isEqualTo(message(42));
-    assertThat(outbox.nextMessage()).isEqualTo(message(43));
-    assertThat(outbox.nextMessage()).isNull();
+    assertThat(outbox.nextMessage(false)).isEqualTo(message(42));
+    assertThat(outbox.nextMessage(false)).isEqualTo(message(43));
+    assertThat(outbox.nextMessage(false)).isNull();
     assertThat(counters.snapshot().uniDropped()).isEqualTo(2);
     assertThat(counters.snapshot().uniDroppedBytes()).isEqualTo(81);
   }
@@ -30,7 +30,7 @@ class OutboxTest {
   @Test
   void oneMessageAlwaysFits() {
     outbox.addMessage(message(1_000));
-    assertThat(outbox.nextMessage()).isEqualTo(message(1_000));
+    assertThat(outbox.nextMessage(false)).isEqualTo(message(1_000));
   }
 
   @Test
@@ -80,6 +80,6 @@ class OutboxTest {
   }
 
   private static Outbox.Message message(int bytes) {
-    return new Outbox.Message(List.of(), bytes);
+    return new Outbox.Message(List.of(), bytes, false, 0);
   }
 }

@@ -84,6 +84,20 @@ class TcpFallbackTest {
   }
 
   @Test
+  void pathThatDropsFullPacketsKeepsItsTunnel() throws Exception {
+    var receiver = nodes.startWithTcp(config(Nodes.reservedPort()), received);
+    var sender = nodes.start(MUTUAL_TLS, sent);
+    InetSocketAddress to = receiver.localAddress();
+    receiver.filterPackets((_, bytes) -> bytes < TransportConfig.MTU_BYTES_MIN);
+    sender.filterPackets((_, bytes) -> bytes < TransportConfig.MTU_BYTES_MIN);
+
+    sendUntil(sender, to, () -> sender.peersWithoutUdp().contains(to));
+    sender.sendUni(to, new byte[1 << 20]);
+
+    await().until(() -> received.frameCount.get() == 1);
+  }
+
+  @Test
   void respondingPeerGetsNoTcpConnection() throws Exception {
     var receiver = nodes.startWithTcp(config(Nodes.reservedPort()), received);
     var sender = nodes.start(MUTUAL_TLS, sent);

@@ -55,6 +55,9 @@ public interface Replication {
     apply(new Effect.Apply(batch), onCompletion);
   }
 
+  /// Returns the recent writes by source. The store counts only those of its own clients.
+  WriteRates writeRates();
+
   /// Waits for the merge that is running, if any. A merge commits its rows first, and then the schema
   /// changes that follow from them.
   void awaitRunningMerge();

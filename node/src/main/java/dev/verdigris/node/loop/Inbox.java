@@ -11,8 +11,8 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// The two bounded queues of the event loop: one for inputs from the store, sync streams and
-/// operators, and one for messages from peers.
+/// The bounded queues of the event loop: one for inputs from the store, sync streams and
+/// operators, one for messages from peers, and one for the chunks of large local transactions, which go last.
 ///
 /// When the input queue is full, producers block, because a dropped input would leave a state
 /// machine waiting forever. When the message queue is full, the oldest message is dropped; the
@@ -50,6 +50,7 @@ public final class Inbox {
   private final Condition localChunkTaken = lock.newCondition();
   private final ArrayDeque<Item> inputs = new ArrayDeque<>();
   private final ArrayDeque<Item> messages = new ArrayDeque<>();
+  private final ArrayDeque<Changeset.Full> localChunks = new ArrayDeque<>();
 
   /// The open batch of commits, which later commits may join. It is ordered after all queued
   /// inputs.
@@ -116,16 +117,22 @@ public final class Inbox {
   /// Adds a local chunk that was read back from the database. Blocks like [#put].
   void putLocalChunk(Changeset.Full chunk) throws InterruptedException {
     long bytes = chunk.estimatedBytes();
+    Runnable wakeUp;
     lock.lockInterruptibly();
     try {
       while (localChunkBytes >= LOCAL_CHUNK_BYTES_MAX && !closed) {
         localChunkTaken.await();
       }
+      if (closed) {
+        return;
+      }
       localChunkBytes += bytes;
+      localChunks.add(chunk);
+      wakeUp = takeWakeUpAction();
     } finally {
       lock.unlock();
     }
-    put(new Item.ForNode(new Input.LocalChunkRead(chunk)));
+    wakeUp.run();
   }
 
   /// Reports that a batch of remote changes was applied. Never blocks; only one batch is applied at
@@ -228,6 +235,12 @@ public final class Inbox {
         flushCommitBatch();
       }
       if (inputs.isEmpty() && messages.isEmpty()) {
+        Changeset.Full chunk = localChunks.poll();
+        if (chunk != null) {
+          localChunkBytes -= chunk.estimatedBytes();
+          localChunkTaken.signal();
+          return new Item.ForNode(new Input.LocalChunkRead(chunk));
+        }
         wake = onAvailable;
         this.batching = batching;
         this.awaitsApplied = awaitsApplied;
@@ -242,9 +255,6 @@ public final class Inbox {
       Item next = inputs.remove();
       if (next instanceof Item.ForNode(Input.Committed(_, var changes))) {
         changesWaiting -= changes.size();
-      } else if (next instanceof Item.ForNode(Input.LocalChunkRead(var chunk))) {
-        localChunkBytes -= chunk.estimatedBytes();
-        localChunkTaken.signal();
       }
       inputTaken.signal();
       return next;
@@ -256,7 +266,10 @@ public final class Inbox {
   boolean isEmpty() {
     lock.lock();
     try {
-      return versionsAfterBatch == null && inputs.isEmpty() && messages.isEmpty();
+      return versionsAfterBatch == null
+          && inputs.isEmpty()
+          && messages.isEmpty()
+          && localChunks.isEmpty();
     } finally {
       lock.unlock();
     }

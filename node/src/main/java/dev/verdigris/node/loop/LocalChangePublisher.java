@@ -77,7 +77,9 @@ public final class LocalChangePublisher {
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt(); // The store is closing, so no broadcast is needed.
     }
-    if (changes == null && hasHadPeer) {
+    if (changes != null) {
+      Objects.requireNonNull(store.get()).writeRates().add(changes);
+    } else if (hasHadPeer) {
       earlier = jobs.isEmpty() ? commit.earlierVersions() : earlier;
       enqueue(new BroadcastRead(commit.version(), earlier, false));
     }
@@ -138,6 +140,7 @@ public final class LocalChangePublisher {
               @Override
               public void accept(Changeset changeset) {
                 if (changeset instanceof Changeset.Full chunk && job.includes(chunk)) {
+                  Objects.requireNonNull(store.get()).writeRates().add(chunk);
                   try {
                     inbox.putLocalChunk(chunk);
                   } catch (InterruptedException _) {

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 /// The loop has no thread of its own. It runs on an event loop thread of the transport, so that
 /// most messages to and from peers need no handoff between threads.
 public final class Loop {
-  /// The maximum number of consecutive steps before yielding to other tasks on the thread.
-  static final int STEPS_MAX = 64;
+  /// After running for this long, the loop lets the transport read its sockets.
+  private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
   /// The maximum number of inbox items processed before an expired timer fires.
   static final int ITEMS_BEFORE_TIMER_MAX = 64;
@@ -92,12 +92,16 @@ public final class Loop {
   /// @param step returns whether there may be more work
   private void run(BooleanSupplier step) {
     try {
-      for (int i = 0; i < STEPS_MAX; i++) {
+      long start = System.nanoTime();
+      do {
         if (ended.isDone() || !step.getAsBoolean()) {
           return;
         }
-      }
-      wake();
+      } while (System.nanoTime() - start < TURN_NANOS);
+      // Netty polls the sockets before it runs a timer, but runs ordinary tasks for up to a second.
+      var _ = thread.schedule(() -> run(this::step), 0, TimeUnit.NANOSECONDS);
+    } catch (RejectedExecutionException _) {
+      end(); // the executor has shut down, so the loop ends too
     } catch (Throwable bug) { // top-level handler of the loop
       end();
       onFailure.accept(bug);

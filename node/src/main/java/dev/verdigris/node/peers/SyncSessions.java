@@ -24,6 +24,7 @@ import dev.verdigris.wire.WireFormat;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
+import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -51,6 +52,8 @@ public final class SyncSessions implements AutoCloseable {
 
   /// A last resort: the state machine's own timer ends an idle session much earlier.
   static final Duration READ_TIMEOUT = Duration.ofMinutes(10);
+
+  private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(1);
 
   /// The read timeout during a snapshot transfer. The sender's keep-alives are much more frequent.
   static final Duration SNAPSHOT_TIMEOUT = Duration.ofMinutes(1);
@@ -301,7 +304,7 @@ public final class SyncSessions implements AutoCloseable {
     /// Passes one message to the event loop. Returns false if the session has ended.
     private boolean receive(BiStream open, LargeRowLimits.Transfer transfer)
         throws MalformedFrameException, IOException, InterruptedException {
-      byte[] frame = open.read(READ_TIMEOUT);
+      byte[] frame = readFrame(open);
       if (frame == null) {
         return false;
       }
@@ -322,6 +325,22 @@ public final class SyncSessions implements AutoCloseable {
         message = readSnapshot(open, message);
       }
       return message == null || submit(new Input.SyncReceived(id, message));
+    }
+
+    /// On a slow link, a large row can take longer than the state machine waits for a silent peer.
+    private byte @Nullable [] readFrame(BiStream open) throws IOException, InterruptedException {
+      while (true) {
+        try {
+          return open.read(PROGRESS_INTERVAL);
+        } catch (SocketTimeoutException timeout) {
+          if (open.silence().compareTo(READ_TIMEOUT) > 0) {
+            throw timeout;
+          }
+          if (open.silence().compareTo(PROGRESS_INTERVAL) < 0) {
+            submit(new Input.SyncReceiving(id));
+          }
+        }
+      }
     }
 
     /// Reads until the snapshot is complete or the peer reports that there is none.

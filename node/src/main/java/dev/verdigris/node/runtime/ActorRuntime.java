@@ -216,6 +216,7 @@ final class ActorRuntime implements NodeContext, ReplicaVerifier.Host {
                 inbox));
     long initialHead = storage.initialHead();
     NodeStateMachine machine = newStateMachine(settings, store, gossipAddress, clock);
+    machine.useLinks(peer -> transport.queueDelay(Addresses.socket(peer)));
     healthMonitor =
         new HealthMonitor(
             store,

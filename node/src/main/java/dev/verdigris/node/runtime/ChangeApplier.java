@@ -26,9 +26,13 @@ final class ChangeApplier {
   /// How long a failure counts after other batches have succeeded, as on a nearly full disk.
   private static final long FAILURE_NANOS = Duration.ofSeconds(30).toNanos();
 
+  /// While the node catches up, older changes do not count as current writes.
+  private static final Duration RECENT_WRITE_AGE_MAX = Duration.ofMinutes(5);
+
   private final Replication store;
   private final Inbox inbox;
   private final Consumer<Throwable> onStoreFailure;
+  private final CatchUpStatus catchUp;
   private final RecentLag lag;
   private volatile MergeListener listener = MergeListener.NONE;
 
@@ -41,6 +45,7 @@ final class ChangeApplier {
   ChangeApplier(
       Replication store, Inbox inbox, CatchUpStatus catchUp, Consumer<Throwable> onStoreFailure) {
     this.lag = new RecentLag(System::nanoTime, catchUp::isCaughtUp);
+    this.catchUp = catchUp;
     this.store = store;
     this.inbox = inbox;
     this.onStoreFailure = onStoreFailure;
@@ -95,10 +100,12 @@ final class ChangeApplier {
     long now = System.currentTimeMillis();
     for (Changeset changeset : batch) {
       if (changeset instanceof Changeset.Full full) {
-        current.merged(
-            full,
-            lag.add(full.actor(), Duration.ofMillis(now - full.timestamp().unixMillis())),
-            nanos);
+        Duration age =
+            lag.add(full.actor(), Duration.ofMillis(now - full.timestamp().unixMillis()));
+        if (catchUp.isCaughtUp() || age.compareTo(RECENT_WRITE_AGE_MAX) < 0) {
+          store.writeRates().add(full);
+        }
+        current.merged(full, age, nanos);
       }
     }
     result

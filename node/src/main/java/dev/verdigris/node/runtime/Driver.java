@@ -82,12 +82,12 @@ final class Driver implements Consumer<Effect>, AutoCloseable {
   @Override
   public void accept(Effect effect) {
     switch (effect) {
-      case Effect.Send(var to, Message.SwimPacket packet) when packet.body().isResponse() ->
+      case Effect.Send(var to, Message.SwimPacket packet, _) when packet.body().isResponse() ->
           transport.sendResponse(Addresses.socket(to), MessageCodec.encode(packet));
-      case Effect.Send(var to, Message.SwimPacket packet) ->
+      case Effect.Send(var to, Message.SwimPacket packet, _) ->
           transport.sendDatagram(Addresses.socket(to), MessageCodec.encode(packet));
-      case Effect.Send(var to, Message.Push push) -> push(to, push);
-      case Effect.Send(var to, Message.Progress progress) ->
+      case Effect.Send(var to, Message.Push push, var isBulk) -> push(to, push, isBulk);
+      case Effect.Send(var to, Message.Progress progress, _) ->
           transport.sendUni(Addresses.socket(to), MessageCodec.encode(progress));
       case Effect.WaitEnded ended -> positions.onEnded(ended);
       case Effect.Apply apply -> applier.apply(apply);
@@ -126,7 +126,7 @@ final class Driver implements Consumer<Effect>, AutoCloseable {
   /// Sends a broadcast message. A relayed message was within the size limit as its origin encoded
   /// it, but may exceed the limit with a different sender and a different order of names. Its
   /// changes are then left to sync, which splits them into new chunks.
-  private void push(NodeAddress to, Message.Push push) {
+  private void push(NodeAddress to, Message.Push push, boolean isBulk) {
     byte[] frame;
     try {
       frame = MessageCodec.encode(push);
@@ -140,7 +140,12 @@ final class Driver implements Consumer<Effect>, AutoCloseable {
       return;
     }
     InetSocketAddress address = Addresses.socket(to);
-    transport.sendUni(address, transport.acceptsCompression(address) ? compress(frame) : frame);
+    byte[] sent = transport.acceptsCompression(address) ? compress(frame) : frame;
+    if (isBulk) {
+      transport.sendBulk(address, sent);
+    } else {
+      transport.sendUni(address, sent);
+    }
   }
 
   private byte[] compress(byte[] frame) {

@@ -25,7 +25,9 @@ public final class FirewallReporter {
     if (!peers.isEmpty()) {
       raise(
           ProblemCode.UDP_BLOCKED,
-          "UDP is blocked between this node and " + count(peers) + ", so their traffic uses TCP",
+          "UDP is blocked between this node and "
+              + count(peers)
+              + ", or the path's MTU is below 1,228 bytes, so their traffic uses TCP",
           peers);
     } else if (problems.clear(ProblemCode.UDP_BLOCKED)) {
       LOG.log(

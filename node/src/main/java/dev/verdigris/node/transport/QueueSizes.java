@@ -35,12 +35,8 @@ public record QueueSizes(long heapBytes) {
                 .broadcast()
                 .with(
                     new BroadcastLimits(
-                        push.bytesPerSecond(),
-                        push.burstBytes(),
                         push.pendingMax(),
                         scaleBytes(push.pendingBytesMax()),
-                        push.peerBytesPerSecond(),
-                        scaleBytes(push.peerBurstBytes()),
                         scaleBytes(push.peerWaitingBytesMax()),
                         push.pushBytesMax(),
                         push.cacheTtl(),

@@ -23,6 +23,7 @@ import dev.verdigris.statemachine.NodeStateMachine;
 import dev.verdigris.store.StoreException;
 import dev.verdigris.store.database.Store;
 import dev.verdigris.time.HybridClock;
+import dev.verdigris.time.Moment;
 import dev.verdigris.verify.PeerStatus;
 import dev.verdigris.verify.RepairPass;
 import dev.verdigris.verify.TableRef;
@@ -70,6 +71,11 @@ public final class ReplicaVerifier implements ContentGuard, AutoCloseable {
 
   private static final Duration RECHECK_PAUSE_MAX = Duration.ofSeconds(30);
 
+  /// A background pass waits while the lag is longer, but only in its first [#YIELD_MAX].
+  private static final Duration LAG_MAX = Duration.ofMillis(200);
+
+  private static final Duration YIELD_MAX = Duration.ofMinutes(30);
+
   private static final System.Logger LOG = System.getLogger(ReplicaVerifier.class.getName());
 
   private final Host node;
@@ -86,6 +92,7 @@ public final class ReplicaVerifier implements ContentGuard, AutoCloseable {
   private final CpuBudget budget = new CpuBudget(System.nanoTime());
   private @Nullable Long lastAttemptNanos;
   private long nextRecheckNanos = System.nanoTime();
+  private long leftToSync;
 
   /// @param node only its store and its problems are used before [#start]
   public ReplicaVerifier(
@@ -240,6 +247,7 @@ public final class ReplicaVerifier implements ContentGuard, AutoCloseable {
       var tables = new ArrayList<>(verification.listTables());
       Collections.shuffle(tables);
       for (TableRef table : tables) {
+        findings.awaitQuietLinks();
         verification.compare(table);
       }
       if (!findings.isCancelled()) {
@@ -316,6 +324,7 @@ public final class ReplicaVerifier implements ContentGuard, AutoCloseable {
   private final class PacedFindings extends FindingRecorder {
     private final NetworkReplicas replicas;
     private final VerifyOptions optionsAtStart = options();
+    private final long yieldUntilNanos = System.nanoTime() + YIELD_MAX.toNanos();
 
     PacedFindings(NetworkReplicas replicas) {
       super(local);
@@ -331,6 +340,24 @@ public final class ReplicaVerifier implements ContentGuard, AutoCloseable {
         recheckIfDue();
         pause = pauseAfter(0);
       }
+      awaitQuietLinks();
+    }
+
+    /// Waits while this node or a peer is behind on bulk data. The comparison would fetch the rows that differ,
+    /// and so send them over the link a second time.
+    void awaitQuietLinks() throws InterruptedException {
+      while (!isCancelled() && System.nanoTime() - yieldUntilNanos < 0 && hasBacklog()) {
+        Thread.sleep(POLL_INTERVAL);
+        recheckIfDue();
+      }
+    }
+
+    private boolean hasBacklog() throws InterruptedException {
+      long before = leftToSync;
+      leftToSync = node.inspect(machine -> machine.stats().broadcast().leftToSync());
+      var now = new Moment(System.nanoTime());
+      return leftToSync > before
+          || node.inspect(machine -> machine.lag(now).age()).compareTo(LAG_MAX) > 0;
     }
 
     /// The peer works as much as this node, and on average this node does the same for another.

@@ -126,6 +126,17 @@ class InboxTest {
   }
 
   @Test
+  void messagesAndInputsOvertakeLocalChunks() throws InterruptedException {
+    inbox.putLocalChunk(version(1));
+    inbox.offer(message(1));
+    inbox.put(item(new Input.Leave()));
+
+    assertThat(take()).isEqualTo(item(new Input.Leave()));
+    assertThat(take()).isEqualTo(item(message(1)));
+    assertThat(take()).isEqualTo(item(new Input.LocalChunkRead(version(1))));
+  }
+
+  @Test
   void idleConsumerIsWokenOnce() throws InterruptedException {
     assertThat(take()).isNull();
     assertThat(wakeUps).hasValue(0);

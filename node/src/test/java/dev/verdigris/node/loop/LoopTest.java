@@ -112,7 +112,7 @@ class LoopTest {
     var sent = new ArrayList<Message.Rumor>();
     Consumer<Effect> driver =
         effect -> {
-          if (effect instanceof Effect.Send(_, Message.Push push)) {
+          if (effect instanceof Effect.Send(_, Message.Push push, _)) {
             sent.addAll(push.rumors());
           }
         };

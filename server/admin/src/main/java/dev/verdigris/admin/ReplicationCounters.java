@@ -16,6 +16,7 @@ public final class ReplicationCounters {
       long bytesSent,
       long messagesSent,
       long dropped,
+      @Nullable Long leftToSync,
       long pending,
       long requested,
       long served,
@@ -35,6 +36,7 @@ public final class ReplicationCounters {
           number(json, "bytes_sent"),
           number(json, "messages_sent"),
           number(json, "dropped"),
+          JsonFields.numberOrNull(json, "left_to_sync"),
           number(json, "pending"),
           number(json, "asked"),
           number(json, "answered"),
@@ -55,6 +57,7 @@ public final class ReplicationCounters {
       json.put("bytes_sent", bytesSent);
       json.put("messages_sent", messagesSent);
       json.put("dropped", dropped);
+      json.putIfPresent("left_to_sync", leftToSync);
       json.put("pending", pending);
       json.put("asked", requested);
       json.put("answered", served);

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The reply to [BasicCommand#STATS]. Counters start at zero when the node starts.
 ///
+/// @param writers the sources of the most changes, busiest first; not written if there are none
 /// @param recent null from a node of release 0.6.0
 /// @param backup null if no backups are scheduled
 public record StatsReply(
@@ -26,6 +27,7 @@ public record StatsReply(
     ReplicationCounters.Sync sync,
     ReplicationCounters.Transport transport,
     Store store,
+    List<WriterReply> writers,
     @Nullable Recent recent,
     ComponentStats.@Nullable Memory memory,
     ComponentStats.@Nullable Backup backup,
@@ -42,6 +44,7 @@ public record StatsReply(
         ReplicationCounters.Sync.fromJson(at(json, "sync")),
         ReplicationCounters.Transport.fromJson(at(json, "transport")),
         Store.fromJson(required(json, "store")),
+        JsonFields.list(json, "writers", WriterReply::fromJson),
         objectOrNull(json, "recent", Recent::fromJson),
         objectOrNull(json, "memory", ComponentStats.Memory::fromJson),
         objectOrNull(json, "backup", ComponentStats.Backup::fromJson),
@@ -59,6 +62,7 @@ public record StatsReply(
     json.put("sync", sync);
     json.put("transport", transport);
     json.put("store", store);
+    json.putIfPresent("writers", writers.isEmpty() ? null : writers);
     json.putIfPresent("recent", recent);
     json.putIfPresent("memory", memory);
     json.putIfPresent("backup", backup);
@@ -140,13 +144,19 @@ public record StatsReply(
 
   /// How much some counters have risen in the last minutes.
   public record Recent(
-      long dropped, long membersRejected, long otherCluster, long pauses, long readersInterrupted)
+      long dropped,
+      long leftToSync,
+      long membersRejected,
+      long otherCluster,
+      long pauses,
+      long readersInterrupted)
       implements AdminReply {
-    public static final Recent ZERO = new Recent(0, 0, 0, 0, 0);
+    public static final Recent ZERO = new Recent(0, 0, 0, 0, 0, 0);
 
     public Recent minus(Recent earlier) {
       return new Recent(
           dropped - earlier.dropped,
+          leftToSync - earlier.leftToSync,
           membersRejected - earlier.membersRejected,
           otherCluster - earlier.otherCluster,
           pauses - earlier.pauses,
@@ -156,6 +166,7 @@ public record StatsReply(
     public static Recent fromJson(@Nullable Object json) {
       return new Recent(
           number(json, "dropped"),
+          number(json, "left_to_sync"),
           number(json, "members_refused"),
           number(json, "other_cluster"),
           number(json, "pauses"),
@@ -165,6 +176,7 @@ public record StatsReply(
     @Override
     public void writeTo(FieldWriter json) {
       json.put("dropped", dropped);
+      json.put("left_to_sync", leftToSync);
       json.put("members_refused", membersRejected);
       json.put("other_cluster", otherCluster);
       json.put("pauses", pauses);

@@ -7,6 +7,7 @@ import dev.verdigris.admin.LagReply;
 import dev.verdigris.admin.MembershipCounters;
 import dev.verdigris.admin.ReplicationCounters;
 import dev.verdigris.admin.StatsReply;
+import dev.verdigris.admin.WriterReply;
 import dev.verdigris.broadcast.BroadcastStats;
 import dev.verdigris.deletion.RetentionTracker;
 import dev.verdigris.intake.IntakeStats;
@@ -30,6 +31,7 @@ import dev.verdigris.sync.SyncStats;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -40,6 +42,8 @@ record StatsOperations(
     NodeContext node, StoreMaintenance store, ComponentSet components, RecentCounters recent) {
   /// This many tombstones take about 20 MB.
   private static final long UNLIMITED_TOMBSTONES_MAX = 250_000;
+
+  private static final int WRITERS_MAX = 10;
 
   /// Creates the operations, and samples the counters until `resources` are closed.
   static StatsOperations start(ComponentSet components, ShutdownStack resources) {
@@ -63,6 +67,7 @@ record StatsOperations(
   private StatsReply.Recent faultCounters(ProtocolStats protocol) {
     return new StatsReply.Recent(
         protocol.intake().dropped() + protocol.broadcast().dropped() + node.droppedMessages(),
+        protocol.broadcast().leftToSync(),
         protocol.swim().membersRejected(),
         protocol.swim().otherCluster(),
         protocol.swim().pauses(),
@@ -91,10 +96,27 @@ record StatsOperations(
         sync(protocol.sync()),
         transport(this.node.transportStats()),
         store(store.stats()),
+        writers(),
         recent.increases(faultCounters(protocol)),
         memory,
         backup,
         this.node.inspect(machine -> tombstoneGc(machine.shared().retention(), reaper)));
+  }
+
+  private List<WriterReply> writers() {
+    Map<ActorId, String> names = components.nodeNames();
+    return node.store().writeRates().busiest(WRITERS_MAX).stream()
+        .map(
+            rate ->
+                new WriterReply(
+                    rate.source().actor().toUuidString(),
+                    names.get(rate.source().actor()),
+                    rate.source().actor().equals(node.actor()),
+                    rate.source().table(),
+                    rate.source().user().isEmpty() ? null : rate.source().user(),
+                    Math.round(rate.rowsPerSecond()),
+                    Math.round(rate.bytesPerSecond())))
+        .toList();
   }
 
   private static StatsReply.Store store(StoreStats stats) {
@@ -191,6 +213,7 @@ record StatsOperations(
         stats.bytesSent(),
         stats.messagesSent(),
         stats.dropped(),
+        stats.leftToSync(),
         stats.pending(),
         stats.requested(),
         stats.served(),

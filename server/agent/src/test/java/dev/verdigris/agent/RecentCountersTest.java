@@ -19,6 +19,6 @@ class RecentCountersTest {
   }
 
   private static Recent pauses(long count) {
-    return new Recent(0, 0, 0, count, 0);
+    return new Recent(0, 0, 0, 0, count, 0);
   }
 }

@@ -156,7 +156,7 @@ public final class VerdigrisBroadcast implements BaselineProtocol {
     }
 
     private void perform(Effect effect) {
-      if (effect instanceof Effect.Send(var to, Message.Push push)) {
+      if (effect instanceof Effect.Send(var to, Message.Push push, _)) {
         send((int) to.low(), push);
       } else if (effect instanceof Effect.StartTimer(TimerKey.PushDue _, var after)) {
         long started = ++timer;

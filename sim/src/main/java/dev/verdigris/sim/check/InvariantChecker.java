@@ -107,7 +107,7 @@ public final class InvariantChecker {
             !applying, () -> node + ": a second batch was started while one is being applied");
         applying = true;
       }
-      case Effect.Send(_, Message.SwimPacket packet) -> sent(packet);
+      case Effect.Send(_, Message.SwimPacket packet, _) -> sent(packet);
       case Effect.StartTimer(var key, var after) ->
           LazyAssert.check(
               !after.isNegative(), () -> node + ": a timer has a negative delay: " + key);

@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +49,11 @@ public final class SimNetwork {
   private final HashMap<Long, Clog> clogs = new HashMap<>();
   private final LinkedHashSet<SimStream> streams = new LinkedHashSet<>();
   private NetworkConditions conditions = NetworkConditions.PERFECT;
+  private Bandwidth bandwidth = Bandwidth.UNLIMITED;
+
+  /// By host. One is created with the first message under a limited bandwidth.
+  private final HashMap<Integer, Uplink> uplinks = new HashMap<>();
+
   private long packets;
 
   /// Null while connections cost nothing.
@@ -75,6 +81,25 @@ public final class SimNetwork {
 
   public NetworkConditions conditions() {
     return conditions;
+  }
+
+  public void setBandwidth(Bandwidth limit) {
+    bandwidth = limit;
+  }
+
+  /// Returns how long the oldest one-way message from one host to another has waited to leave.
+  public Duration queueDelay(int from, int to) {
+    Uplink uplink = uplinks.isEmpty() ? null : uplinks.get(from);
+    return uplink == null ? Duration.ZERO : uplink.queueDelay(to);
+  }
+
+  /// Returns the bottleneck that a host's next message must pass, or null if there is none.
+  @Nullable Uplink uplinkOf(int host) {
+    if (!bandwidth.equals(Bandwidth.UNLIMITED)) {
+      return uplinks.computeIfAbsent(host, _ -> new Uplink(schedule, () -> bandwidth));
+    }
+    Uplink earlier = uplinks.isEmpty() ? null : uplinks.get(host);
+    return earlier == null || earlier.isIdle() ? null : earlier;
   }
 
   /// Makes all further messages use a connection.
@@ -187,6 +212,7 @@ public final class SimNetwork {
 
   /// Breaks all connections of a crashed host. Its peers notice after [#IDLE_TIMEOUT].
   public void hostDown(int host) {
+    Optional.ofNullable(uplinks.get(host)).ifPresent(Uplink::clear);
     if (connections != null) {
       connections.closeAllOf(host);
     }
@@ -230,6 +256,24 @@ public final class SimNetwork {
     long nanos = reliableNanos(from, to);
     if (!isCut(from, to) && nanos >= 0) {
       arrive(from, to, afterNanos + connectNanos(from, to) + nanos, deliver);
+    }
+  }
+
+  /// Like [#oneWay(int, int, long, Runnable)], for a message that takes its share of the bandwidth.
+  public void oneWay(
+      int from, int to, long afterNanos, long bytes, boolean isBulk, Runnable deliver) {
+    Uplink uplink = uplinkOf(from);
+    if (uplink == null) {
+      oneWay(from, to, afterNanos, deliver);
+    } else {
+      schedule.after(
+          Duration.ofNanos(afterNanos),
+          () ->
+              uplink.send(
+                  new Uplink.Connection(to, false),
+                  isBulk ? Uplink.Kind.BULK : Uplink.Kind.SMALL,
+                  bytes,
+                  () -> oneWay(from, to, 0, deliver)));
     }
   }
 
@@ -290,7 +334,8 @@ public final class SimNetwork {
         conditions.reordering() > 0 && reordering.nextDouble() < conditions.reordering()
             ? reordering.nextLong(REORDER_DELAY_NANOS_MAX)
             : 0;
-    return base + jitter + buffered;
+    Uplink uplink = uplinks.isEmpty() ? null : uplinks.get(from);
+    return base + jitter + buffered + (uplink == null ? 0 : uplink.bufferNanos());
   }
 
   /// Counts a stream message as a packet.

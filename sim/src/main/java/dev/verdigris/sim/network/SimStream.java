@@ -17,6 +17,9 @@ public final class SimStream {
   /// production node.
   public static final int WINDOW_BYTES = 1 << 20;
 
+  /// The size that is assumed for a message without changes.
+  private static final long CONTROL_BYTES = 100;
+
   /// Receives the events at one end of a stream.
   public interface Receiver {
     void message(SyncMessage message);
@@ -129,6 +132,11 @@ public final class SimStream {
         other.unreadBytes += Effect.GrantSyncCredit.costOf(changes);
       }
       travel(
+          switch (message) {
+            case SyncMessage.Changes(var changeset) -> changeset.estimatedBytes();
+            case SyncMessage.SnapshotPart(var bytes) -> bytes.length;
+            default -> CONTROL_BYTES;
+          },
           () -> {
             other.unread.add(message);
             other.deliver();
@@ -151,6 +159,7 @@ public final class SimStream {
         return;
       }
       travel(
+          CONTROL_BYTES,
           () -> {
             if (end == SyncEnd.DONE) {
               other.ended = SyncEnd.DONE;
@@ -159,6 +168,17 @@ public final class SimStream {
               other.notifyClosed(SyncEnd.BROKEN);
             }
           });
+    }
+
+    /// The opener sends only requests, which wait for nothing.
+    private void travel(long bytes, Runnable arrive) {
+      Uplink uplink = this == opener ? null : network.uplinkOf(host);
+      if (uplink == null) {
+        travel(arrive);
+      } else {
+        var connection = new Uplink.Connection(other().host, true);
+        uplink.send(connection, Uplink.Kind.STREAM, bytes, () -> travel(arrive));
+      }
     }
 
     /// Schedules `arrive` at the other end, in order, unless the link is cut.

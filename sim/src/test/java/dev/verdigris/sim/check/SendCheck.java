@@ -52,7 +52,7 @@ public final class SendCheck {
   }
 
   public void effect(Effect effect) {
-    if (effect instanceof Effect.Send(var to, Message.Push push)) {
+    if (effect instanceof Effect.Send(var to, Message.Push push, _)) {
       push.rumors().forEach(rumor -> sent(to.low(), rumor, push.sender()));
     }
   }

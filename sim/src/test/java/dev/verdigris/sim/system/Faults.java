@@ -3,6 +3,7 @@ package dev.verdigris.sim.system;
 import dev.verdigris.sim.Endpoint;
 import dev.verdigris.sim.SystemCluster;
 import dev.verdigris.sim.fault.Fault;
+import dev.verdigris.sim.network.Bandwidth;
 import java.time.Duration;
 import java.util.List;
 import java.util.random.RandomGenerator;
@@ -79,7 +80,17 @@ final class Faults {
   }
 
   void degradeLinks(RandomGenerator random) {
-    inject(Choices.anyOf(OF_LINKS, random), random);
+    if (random.nextInt(3) > 0) {
+      inject(Choices.anyOf(OF_LINKS, random), random);
+      return;
+    }
+    // The rows of a seed are so few that only such rates fill a link.
+    var bandwidth =
+        new Bandwidth(2_000L << random.nextInt(7), Duration.ofMillis(random.nextInt(400)));
+    Duration duration = shortDuration(random).plusSeconds(5);
+    journal.add(
+        "hosts send at most " + bandwidth.bitsPerSecond() + " bit/s for " + describe(duration));
+    cluster.faults().limitBandwidth(bandwidth, duration);
   }
 
   void degradeDisk(int host, RandomGenerator random) {

@@ -41,7 +41,7 @@ enum Feature {
   CRASHES,
   POWER_LOSS,
   PARTITIONS,
-  /// Packets are lost, delayed, duplicated or reordered.
+  /// Packets are lost, delayed, duplicated or reordered, or links are slow.
   BAD_LINKS,
   /// Broadcasts are lost, and syncs end in the middle.
   INTERRUPTED_SYNCS,

@@ -104,6 +104,7 @@ final class Operator {
           journal.add("the shutdown of " + node + " exits with " + (exitsWithZero ? 0 : 1));
           isSafe[0] = exitsWithZero && disksLost == lostBefore && cluster.hosts().size() > 1;
           if (isSafe[0]) {
+            clients.discarded.poll(node); // It may have resolved a conflict since its last request.
             List<Write> handedOver = clients.writes.onSafeShutdown(host);
             handedOver.forEach(write -> clients.requireCopies(host, write::equals, 1));
           }

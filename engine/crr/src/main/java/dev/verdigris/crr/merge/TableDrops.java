@@ -1,9 +1,9 @@
 package dev.verdigris.crr.merge;
 
 import dev.verdigris.crr.tables.Keys;
-import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.model.Change;
+import dev.verdigris.model.Changeset;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.SqlValue;
 import java.nio.charset.StandardCharsets;
@@ -23,7 +23,7 @@ import java.util.function.Supplier;
 /// remaining rows of a dropped table to another one.
 public final class TableDrops {
   /// The replicated table that stores the cluster schema.
-  public static final String SCHEMA_TABLE = Names.TABLE_PREFIX + "schema";
+  public static final String SCHEMA_TABLE = Changeset.SCHEMA_TABLE;
 
   /// Followed by the identity that receives the rows, this is the kind of the schema row that announces a move.
   public static final String MOVED_TO = "TABLE MOVED TO ";

@@ -57,6 +57,7 @@ import dev.verdigris.store.StoreListener;
 import dev.verdigris.store.StoreMaintenance;
 import dev.verdigris.store.StoreStats;
 import dev.verdigris.store.Vacuum;
+import dev.verdigris.store.WriteRates;
 import dev.verdigris.store.connection.CorruptionAlarm;
 import dev.verdigris.store.maintenance.Checkpointer;
 import dev.verdigris.store.maintenance.LogPruningTask;
@@ -119,6 +120,7 @@ public final class Store
   private final CorruptionAlarm corruption = new CorruptionAlarm();
   private final CommitNotifier commits;
   private final VersionVector versionVector;
+  private final WriteRates writeRates;
   private final GroupCommit groupCommit;
   private final Writer writer;
   private final ClusterWrites clusterWrites;
@@ -138,6 +140,7 @@ public final class Store
     this.file = file;
     this.disk.recordSpace(DiskSpace.of(file.toFile()));
     this.versionVector = transactions.versionVector();
+    this.writeRates = replica.localWrites().rates();
     this.commits = new CommitNotifier(listener);
     this.groupCommit =
         new GroupCommit(replica, disk, System::nanoTime, commits::add, commits::deliver);
@@ -264,6 +267,11 @@ public final class Store
   @Override
   public <T, X extends Exception> @Nullable T tryQueryInline(QueryWork<T, X> work) throws X {
     return reads.tryQueryInline(work);
+  }
+
+  @Override
+  public WriteRates writeRates() {
+    return writeRates;
   }
 
   @Override

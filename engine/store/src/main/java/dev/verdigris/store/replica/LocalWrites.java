@@ -4,9 +4,11 @@ import dev.verdigris.crr.Engine;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.Limit;
+import dev.verdigris.store.Deadline;
 import dev.verdigris.store.LocalResult;
 import dev.verdigris.store.LocalSession;
 import dev.verdigris.store.LocalWork;
+import dev.verdigris.store.WriteRates;
 import dev.verdigris.store.connection.ClientSqlAuthorizer;
 import dev.verdigris.store.connection.Connections;
 import dev.verdigris.versionvector.PendingVersionVector;
@@ -20,6 +22,7 @@ public final class LocalWrites {
   private final Engine engine;
   private final ClientSqlAuthorizer authorizer;
   private final Connection connection;
+  private final WriteRates rates;
   private int rowBytesMax = LocalSession.ROW_BYTES_MAX;
 
   LocalWrites(TransactionManager transactions, Engine engine, ClientSqlAuthorizer authorizer) {
@@ -27,6 +30,7 @@ public final class LocalWrites {
     this.engine = engine;
     this.authorizer = authorizer;
     this.connection = transactions.connection();
+    this.rates = new WriteRates(transactions.actor(), System::nanoTime);
   }
 
   /// Runs and commits one client transaction. An exception from `work` rolls it back.
@@ -37,6 +41,11 @@ public final class LocalWrites {
       group.commit();
       return result;
     }
+  }
+
+  /// Returns the rates to which this class adds the rows of clients.
+  public WriteRates rates() {
+    return rates;
   }
 
   /// Sets the size of the largest row that a client may write.
@@ -66,6 +75,14 @@ public final class LocalWrites {
     /// member. The result is valid once [#commit] has returned.
     public <T extends @Nullable Object, X extends Exception> LocalResult<T> run(
         LocalWork<T, X> work) throws X {
+      return run(work, Deadline.NONE);
+    }
+
+    /// Like [#run(LocalWork)].
+    ///
+    /// @param deadline identifies the client
+    public <T extends @Nullable Object, X extends Exception> LocalResult<T> run(
+        LocalWork<T, X> work, Deadline deadline) throws X {
       boolean first = members == 0;
       if (first) {
         close();
@@ -85,7 +102,9 @@ public final class LocalWrites {
                 new PrivilegedOperations(engine, authorizer),
                 new ForeignKeysPragma(engine.sql(), authorizer),
                 version);
+        session.attributeTo(deadline);
         T value = runAsClient(work, session, version);
+        engine.countCaptured((table, rows) -> rates.addLocalRows(table, session.user(), rows));
         var reports = new ArrayList<Runnable>();
         var result =
             new LocalResult<T>(

@@ -14,6 +14,7 @@ import dev.verdigris.store.IdempotencyKeys;
 import dev.verdigris.store.LocalSession;
 import dev.verdigris.store.RowGuard;
 import dev.verdigris.store.TablePolicy;
+import dev.verdigris.store.TrackedStatement;
 import dev.verdigris.store.TransactionRolledBackException;
 import dev.verdigris.store.connection.ClientSqlAuthorizer;
 import java.time.Instant;
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// The [LocalSession] of one client transaction. Every statement passes through the authorizer.
 public final class WriteSession implements LocalSession {
   private final Connection connection;
+  private String user = "";
   private final ClientSqlAuthorizer authorizer;
   private final PrivilegedOperations privileged;
   private final ForeignKeysPragma foreignKeys;
@@ -280,8 +282,20 @@ public final class WriteSession implements LocalSession {
     return privileged.keys().stopRecording();
   }
 
+  /// Returns the user of the latest tracked statement, or an empty string.
+  String user() {
+    return user;
+  }
+
+  /// Attributes the transaction to the user of the deadline's statement, if it has one.
+  void attributeTo(Deadline deadline) {
+    TrackedStatement statement = deadline.statement();
+    user = statement == null ? user : statement.origin().user();
+  }
+
   /// Interrupts statements once the deadline passes.
   public void interruptAt(Deadline deadline) {
+    attributeTo(deadline);
     connection.stopWhen(deadline.canPass() ? deadline::hasPassed : null);
   }
 

@@ -82,7 +82,7 @@ public final class LocalTransaction<T extends @Nullable Object, X extends Except
     }
     deadline.attach(connection, StatementInfo.State.WRITING);
     try {
-      result = WrappedCheckedException.run(() -> group.run(work));
+      result = WrappedCheckedException.run(() -> group.run(work, deadline));
     } finally {
       deadline.detach();
       if (stoppable) {
