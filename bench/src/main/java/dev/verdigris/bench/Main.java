@@ -12,6 +12,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "bench/run",
     description = "Run the Verdigris benchmarks. See docs/performance.md.",
+    footer = "`bench/run links --help` describes the benchmark on emulated distant links.",
     mixinStandardHelpOptions = true,
     subcommands = {
       DiscoveryCommand.class,

@@ -10,6 +10,8 @@ public enum Fault {
   PARTITION(false),
   /// No packets either to or from the node.
   ONE_WAY_PARTITION(false),
+  /// All links are long and slow.
+  SLOW_LINKS(false),
   /// A file size limit that makes the node's disk writes fail for some seconds.
   FULL_DISK(false),
   /// A second process that runs on a copy of the node's disk and also accepts writes.

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Random;
 
 /// Injects faults into nodes. Each fault takes some seconds and leaves its node running; only
-/// partitions and clones last until the end of the round.
+/// partitions, slow links and clones last until the end of the round.
 final class FaultInjector {
   private static final int FILE_SIZE_LIMIT_MIN = 4096;
 
@@ -61,6 +61,7 @@ final class FaultInjector {
           network.blockTo(node);
         }
       }
+      case SLOW_LINKS -> network.slowDown();
       case FULL_DISK -> fillDisk(node);
       case CLONE -> {
         Disks.takeImage(node, spare.disk());

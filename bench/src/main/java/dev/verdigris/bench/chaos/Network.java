@@ -13,6 +13,10 @@ final class Network implements AutoCloseable {
   /// Enough latency that writes on different nodes are often concurrent.
   private static final Link LINK = new Link(Duration.ofMillis(10), 0.01);
 
+  /// The distance of another continent, and less bandwidth than the workload needs.
+  private static final LossyUdpProxy.Bottleneck SLOW =
+      new LossyUdpProxy.Bottleneck(Duration.ofMillis(120), 256_000, Duration.ofMillis(200));
+
   private final LossyUdpProxy proxy;
   private final Set<Integer> blockedSenders = ConcurrentHashMap.newKeySet();
   private final Set<Integer> blockedReceivers = ConcurrentHashMap.newKeySet();
@@ -39,7 +43,12 @@ final class Network implements AutoCloseable {
     blockTo(node);
   }
 
+  void slowDown() {
+    proxy.limit(SLOW);
+  }
+
   void heal() {
+    proxy.limit(null);
     blockedSenders.clear();
     blockedReceivers.clear();
   }

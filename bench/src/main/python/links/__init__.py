@@ -1,0 +1,1 @@
+"""The benchmark on emulated links between three sites."""
