@@ -56,6 +56,7 @@ import dev.verdigris.crr.versions.FreshChanges;
 import dev.verdigris.crr.versions.LamportClock;
 import dev.verdigris.crr.versions.LogPruner;
 import dev.verdigris.crr.versions.NewIdentity;
+import dev.verdigris.crr.versions.ProvisionalVersionsTable;
 import dev.verdigris.crr.versions.VersionLog;
 import dev.verdigris.crr.versions.VersionVectorTables;
 import dev.verdigris.model.ActorId;
@@ -63,6 +64,7 @@ import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.CausalContext;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
+import dev.verdigris.model.Dependencies;
 import dev.verdigris.model.Epoch;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.Seq;
@@ -354,6 +356,20 @@ public final class Engine implements AutoCloseable {
   /// Returns the stored version vector entry of every actor.
   public SortedMap<ActorId, ActorVersions> storedActorVersions() {
     return versionVectorTables.load();
+  }
+
+  /// Returns whether rows may lack cells that a sync has yet to deliver.
+  public boolean awaitsDependencies() {
+    Dependencies awaited = ProvisionalVersionsTable.load(sql).awaited();
+    if (awaited.isEmpty()) {
+      return false;
+    }
+    SortedMap<ActorId, ActorVersions> stored = storedActorVersions();
+    return !awaited
+        .map(
+            (actor, versions) ->
+                versions.minus(stored.getOrDefault(actor, ActorVersions.EMPTY).completeVersions()))
+        .isEmpty();
   }
 
   /// Returns the actors that have entries in the version log, or parked or partial versions.

@@ -76,6 +76,11 @@ public final class ClusterSchema {
             .contains(tables.identities().tables().identityOf(name));
   }
 
+  /// Returns whether [#reconcile] must run again once the engine [awaits no dependencies][Engine#awaitsDependencies].
+  public boolean hasDeferredMove() {
+    return splitTables.hasDeferredMove();
+  }
+
   /// Records the writes that the drops among some merged rows discard. Call it before [#reconcile].
   public void recordDroppedWrites(List<RowKey> merged) {
     schemaTable.recordDroppedWrites(merged, isFileDefined);

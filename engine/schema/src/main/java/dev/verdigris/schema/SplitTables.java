@@ -30,6 +30,7 @@ final class SplitTables {
   private final Predicate<String> isFileDefined;
   private final TableMaterializer materializer;
   private final DroppedDefinitions droppedDefinitions;
+  private boolean hasDeferredMove;
 
   SplitTables(
       Engine engine,
@@ -161,11 +162,21 @@ final class SplitTables {
     var changed = new ArrayList<String>();
     for (Split split : findSplits(elements).splits()) {
       String heir = elements.naming().tables().nameOf(split.heir());
-      if (hasRowsFor(split, heir, elements) && tryMoveRows(split, heir, elements)) {
+      if (!hasRowsFor(split, heir, elements)) {
+        continue;
+      }
+      // A row that this node moves wins as a whole, so it must have all its cells.
+      if (engine.awaitsDependencies()) {
+        hasDeferredMove = true;
+      } else if (tryMoveRows(split, heir, elements)) {
         changed.add(heir);
       }
     }
     return changed;
+  }
+
+  boolean hasDeferredMove() {
+    return hasDeferredMove;
   }
 
   private boolean hasRowsFor(Split split, String heir, ClusterElements elements) {

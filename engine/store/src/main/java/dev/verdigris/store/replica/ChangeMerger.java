@@ -58,7 +58,7 @@ public final class ChangeMerger {
     if (ProtectedTable.isInShadowStorage(engine.tables())) { // after a repair
       result = result.and(schema.createProtectedTable());
     }
-    if (schema.isClusterSchemaChangedBy(result.touched().tables())) {
+    if (schema.isClusterSchemaChangedBy(result.touched().tables()) || schema.isDeferredMoveDue()) {
       result = result.and(schema.applyClusterSchema(false));
     }
     return result;

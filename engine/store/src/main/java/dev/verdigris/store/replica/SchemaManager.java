@@ -32,6 +32,7 @@ public final class SchemaManager {
   private final Engine engine;
   private final ClientSqlAuthorizer authorizer;
   private boolean usesClusterSchema;
+  private boolean hasDeferredMove;
 
   SchemaManager(TransactionManager transactions, Engine engine, ClientSqlAuthorizer authorizer) {
     this.transactions = transactions;
@@ -90,7 +91,19 @@ public final class SchemaManager {
   }
 
   SchemaResult applyClusterSchema(boolean filesChanged) {
-    return changeTables(() -> clusterSchema().reconcile(filesChanged));
+    return changeTables(() -> reconcileClusterSchema(filesChanged));
+  }
+
+  private SchemaChange.Outcome reconcileClusterSchema(boolean filesChanged) {
+    ClusterSchema cluster = clusterSchema();
+    SchemaChange.Outcome outcome = cluster.reconcile(filesChanged);
+    hasDeferredMove = cluster.hasDeferredMove();
+    return outcome;
+  }
+
+  /// Returns whether the rows of a split table have waited for a sync that has now ended.
+  boolean isDeferredMoveDue() {
+    return hasDeferredMove && !engine.awaitsDependencies();
   }
 
   private ClusterSchema clusterSchema() {

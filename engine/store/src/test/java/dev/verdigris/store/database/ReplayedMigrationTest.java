@@ -6,8 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.verdigris.model.Changeset;
+import dev.verdigris.model.Dependencies;
+import dev.verdigris.model.ProvisionalState;
+import dev.verdigris.model.RangeSet;
+import dev.verdigris.protocol.Effect;
 import dev.verdigris.schema.SchemaView;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -114,6 +120,26 @@ class ReplayedMigrationTest {
   private void split() {
     migrate(a, MigrationUnit.MIGRATION, createAndRebuild(RebuildOrder.RENAME_LAST));
     migrate(b, MigrationUnit.STATEMENT, createAndRebuild(RebuildOrder.RENAME_LAST));
+  }
+
+  @Test
+  void nodeInTheMiddleOfASyncMovesRowsOnlyWhenItHasTheirLaterUpdates() {
+    var first =
+        new ArrayList<>(
+            migrate(a, MigrationUnit.MIGRATION, createAndRebuild(RebuildOrder.RENAME_LAST)));
+    migrate(b, MigrationUnit.STATEMENT, createAndRebuild(RebuildOrder.RENAME_LAST));
+    first.addAll(run(a, "INSERT INTO t VALUES (1, 'old')"));
+    var update = (Changeset.Full) run(a, "UPDATE t SET name = 'new'").getFirst();
+    long version = update.version().value();
+    var awaited = Dependencies.of(Map.of(update.actor(), RangeSet.of(version, version)));
+
+    b.apply(
+        new Effect.Apply(
+            first, List.of(), RangeSet.EMPTY, new ProvisionalState(awaited, Dependencies.NONE)));
+    b.apply(List.of(update));
+
+    assertThat(text(b, ROWS)).isEqualTo("1,new");
+    assertOnAll(ROWS, "1,new");
   }
 
   @Test
