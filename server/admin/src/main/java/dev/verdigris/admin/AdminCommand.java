@@ -46,7 +46,9 @@ public sealed interface AdminCommand extends AdminRequest
         .orElse(null);
   }
 
-  /// Reloads the configuration and the schema files.
+  /// Request `"Reload"`, `{"Reload":{"allow_destructive":true}}`: Reloads the configuration and
+  /// schema files. Logs changed keys and tables, keys that need a restart, and tables that are in
+  /// no file. Fails with the reason if the schema is rejected.
   ///
   /// @param allowDestructive whether the new schema may remove data; Corrosion lacks this option
   record Reload(boolean allowDestructive) implements AdminCommand {
@@ -66,8 +68,14 @@ public sealed interface AdminCommand extends AdminRequest
     }
   }
 
-  /// Shrinks the database file to the size of its rows, and replies with [VacuumProgress]
-  /// meanwhile.
+  /// Request `"Vacuum"`, `{"Vacuum":{"max_wait_seconds":N}}`:
+  /// [Shrinks the file](../operations/storage.md#shrink-the-database-file). Sends
+  /// `{stage, done_bytes, all_bytes}` twice per second, with `stage` `waiting`, `copying`,
+  /// `replacing` or `cutting`. Then logs the sizes and how long writes waited. Fails without
+  /// changes if it would exceed N seconds (default 30) or the disk lacks space. Closing the
+  /// connection cancels it.
+  ///
+  /// See [VacuumProgress].
   ///
   /// @param maxWriterWait if writes would have to wait longer, nothing is changed
   record Vacuum(Duration maxWriterWait) implements AdminCommand {
@@ -92,7 +100,8 @@ public sealed interface AdminCommand extends AdminRequest
     }
   }
 
-  /// Moves the node to another cluster.
+  /// Request `{"Cluster":{"SetId":N}}`: Stores the cluster ID (0 to 65,535), then moves to that
+  /// cluster. If storing fails, nothing changes.
   ///
   /// @param id 0 to 65,535
   record SetClusterId(int id) implements AdminCommand {
@@ -111,7 +120,8 @@ public sealed interface AdminCommand extends AdminRequest
     }
   }
 
-  /// Declares that a member is permanently gone.
+  /// Request `{"Cluster":{"Remove":"ACTOR"}}`: Removes a member from the membership only. Fails
+  /// unless it is known and down.
   record RemoveMember(ActorId member) implements AdminCommand {
     private static final String GROUP = "Cluster";
     private static final String NAME = "Remove";
@@ -132,7 +142,8 @@ public sealed interface AdminCommand extends AdminRequest
     }
   }
 
-  /// Retires a host: its membership, its certificate and its rows in the catalog.
+  /// Request `{"Cluster":{"RemoveNode":"NAME"}}`:
+  /// [Retires a host](../operations/cluster.md#remove-a-node), given by its name or actor ID.
   ///
   /// @param node a node name or an actor ID
   record RemoveNode(String node) implements AdminCommand {
@@ -149,7 +160,8 @@ public sealed interface AdminCommand extends AdminRequest
     }
   }
 
-  /// Sets the log filter, such as `info,http=debug`, until it is reset or the process ends.
+  /// Request `{"Log":{"Set":{"filter":"info,http=debug"}}}`: Sets the
+  /// [log filter](configuration.md#log). An error follows if part of it was invalid.
   record SetLogFilter(String filter) implements AdminCommand {
     private static final String GROUP = "Log";
     private static final String NAME = "Set";
@@ -167,7 +179,11 @@ public sealed interface AdminCommand extends AdminRequest
     }
   }
 
-  /// Describes one live query.
+  /// Request `{"Subs":{"Info":{"hash":…,"id":…}}}`: Finds one query by hash, or by ID if the hash
+  /// is null. Returns
+  /// `{id, hash, original_query, last_change_id, rows, followers, strategy, reason, tables, pause_ms, ms_per_sec_cost}`,
+  /// or an error if there is none. Corrosion's `path` and `statements` are omitted, because all
+  /// results share one file and there are no per-table statements.
   ///
   /// @param hash the hash of the query text; null to select the query by `id`
   record DescribeLiveQuery(@Nullable String hash, @Nullable String id) implements AdminCommand {
@@ -194,7 +210,9 @@ public sealed interface AdminCommand extends AdminRequest
     }
   }
 
-  /// Reports whether the node has all, part or none of a version.
+  /// Request `{"Actor":{"Version":{"actor_id":…,"version":N}}}`:
+  /// `{"current":{db_version, last_seq}}`, `{"partial":{seqs, last_seq, ts}}`, null if missing, or
+  /// `"cleared or unkown"` (Corrosion's spelling) if overwritten. Fails for an unknown actor.
   record DescribeVersion(VersionId target) implements AdminCommand {
     private static final String GROUP = "Actor";
     private static final String NAME = "Version";
@@ -210,7 +228,8 @@ public sealed interface AdminCommand extends AdminRequest
     }
   }
 
-  /// Tries again to merge a parked version.
+  /// Request `{"Sync":{"ProcessBufferedChanges":{"actor_id":…,"version":N}}}`: Merges a buffered
+  /// version, or reports what prevents it.
   record MergeParkedVersion(VersionId target) implements AdminCommand {
     private static final String GROUP = "Sync";
     private static final String NAME = "ProcessBufferedChanges";

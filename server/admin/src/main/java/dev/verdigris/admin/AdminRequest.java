@@ -13,6 +13,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// In JSON, a request is its name, or an object with one key that names its group: `"Ping"`,
 /// `{"Cluster":"Members"}`, `{"Cluster":{"SetId":7}}`.
+///
+/// The comment of each request starts with the word "Request", its JSON in backticks, a colon and
+/// its reply. `docs/reference/admin.md` is generated from these paragraphs, so their links are
+/// relative to that page.
 public interface AdminRequest {
   /// Returns the JSON form as maps, lists and scalars.
   Object toJson();

@@ -49,7 +49,11 @@ import tools.jackson.core.JacksonException;
 /// 0700 and then moved to its final path. Even if the mode is changed later, only the node's own
 /// user and root are served.
 public final class AdminSocket implements AutoCloseable {
-  /// The command whose response ends when the node has stopped; see [#endStopWatches].
+  /// Request `"AwaitStop"`: Logs a line at once, and ends when the node has stopped: with an error
+  /// if [no peer has confirmed some of its writes](lifecycle.md#writes-of-a-stopping-node). Request
+  /// the stop on another connection.
+  ///
+  /// See [#endStopWatches].
   public static final String AWAIT_STOP = "AwaitStop";
 
   static final int COMMAND_BYTES_MAX = 1024 * 1024;

@@ -3,8 +3,12 @@ package dev.verdigris.admin;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Runs the pending `ON DELETE` and `ON CONFLICT` actions of the listed conflicts. The node replies
-/// with a list of [Count]s.
+/// Request `{"ApplyActions":{"table":T,"dry_run":false}}`:
+/// [Applies pending actions](../guides/constraints.md#apply-pending-actions), of all tables if
+/// `table` is null or absent. Returns a list of `{table, columns, action, pending, applied}`, one
+/// for each constraint.
+///
+/// See [Count].
 ///
 /// @param table the only table whose conflicts count, or null for all
 public record ApplyActions(@Nullable String table, boolean isDryRun) implements AdminCommand {

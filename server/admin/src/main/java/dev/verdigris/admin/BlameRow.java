@@ -4,7 +4,14 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Asks which node wrote each cell of a row; replies with a [BlameReply].
+/// Request `{"Blame":{"table":T,"key":["…"]}}`:
+/// [The writers of a row](../operations/recovery.md#find-out-who-wrote-a-row):
+/// `{table, key, causal_length, deleted_by, cells, notes}`. A cell is
+/// `{column, value, column_version, written_by}`, and a writer is null or
+/// `{actor_id, local, address, version, time}`. A blob is `{hex}`. `notes` has sentences that
+/// explain the row's conflicts.
+///
+/// See [BlameReply].
 ///
 /// @param key one value for each column of the primary key
 public record BlameRow(String table, List<String> key) implements AdminCommand {

@@ -4,8 +4,15 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Brings rows back from a backup. The node replies with [Progress] meanwhile, and finally with a
-/// [Result].
+/// Request `{"Recover":{"from":PATH,"table":T,"where":SQL,"dry_run":false}}`:
+/// [Recovers rows](../operations/recovery.md#undo-a-wrong-delete-or-update). Sends `{stage, rows}`
+/// twice per second, then
+/// `{table, dry_run, selected, inserted, updated, unchanged, ignored_columns, new_columns}`. With
+/// `"only_missing":true`, existing rows keep their values. `"dropped":IDENTITY` reads
+/// [a dropped table](../operations/recovery.md#recover-a-table-that-a-migration-has-lost). Closing
+/// the connection cancels it.
+///
+/// See [Progress] and [Result].
 ///
 /// @param from the absolute path of the backup, which the node reads
 /// @param where an SQL condition on the backup's rows, or null for all

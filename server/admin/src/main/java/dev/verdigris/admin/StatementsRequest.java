@@ -5,10 +5,14 @@ import org.jspecify.annotations.Nullable;
 
 /// An admin request in the group `Statements`.
 public sealed interface StatementsRequest extends AdminRequest {
-  /// Lists the client statements that are running or waiting.
+  /// Request `{"Statements":"List"}`: An array of
+  /// `{id, state, source, user, client, elapsed_ms, running_ms, memory_bytes, sql}`, oldest first.
+  /// `state` is `waiting`, `reading` or `writing`. `running_ms` is the time on the current
+  /// connection.
   record ListAll() implements StatementsRequest {}
 
-  /// Stops one statement. The reply reports whether it still existed.
+  /// Request `{"Statements":{"Cancel":7}}`: `{canceled}`, which is false if no statement has that
+  /// ID.
   record Cancel(long id) implements StatementsRequest {}
 
   @Override

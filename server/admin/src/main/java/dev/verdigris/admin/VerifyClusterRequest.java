@@ -3,8 +3,10 @@ package dev.verdigris.admin;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Compares a node's tables with those of all members. The replies are objects with the key
-/// `progress`, followed by the report.
+/// Request `{"Cluster":{"Verify":{"table":…,"repair":…,"skip_down":…}}}`:
+/// [Compares the node with all members](../operations/verify.md). All arguments are optional. Sends
+/// `{progress: {table, tables_done, tables, rows, peers_done, peers}}` up to twice a second, then
+/// the [report](#verification-report). Closing the connection cancels it.
 ///
 /// @param table the only table to compare, or null for all
 /// @param repair whether to repair the rows whose right state is known

@@ -29,16 +29,32 @@ final class AccessSection implements Section<AccessConfig> {
   private static final String SECTION = "access";
 
   private static final Key<String> NAME =
-      Key.of(USERS + ".*.name", Types.TEXT).required().reloadable();
+      Key.of(USERS + ".*.name", Types.TEXT).required().reloadable().describe("A unique user name.");
   private static final Key<Role> ROLE =
-      Key.of(USERS + ".*.role", Types.choice(Role.class)).required().reloadable();
+      Key.of(USERS + ".*.role", Types.choice(Role.class))
+          .required()
+          .reloadable()
+          .describe("`read`, `write` or `admin`.");
   private static final Key<Boolean> REGISTER =
-      Key.of(USERS + ".*.register", Types.FLAG).orElse(false).reloadable();
+      Key.of(USERS + ".*.register", Types.FLAG)
+          .orElse(false)
+          .reloadable()
+          .describe(
+              "Lets the user register services and checks, whatever their role. An `admin`"
+                  + " always may.");
 
   private static final Key<List<String>> READ =
-      Key.of(USERS + ".*.read", Types.listOf(Types.TEXT)).reloadable();
+      Key.of(USERS + ".*.read", Types.listOf(Types.TEXT))
+          .reloadable()
+          .describeDefault("all tables")
+          .describe(
+              "Tables that the user may read. Either list limits the user to its"
+                  + " [grants](../operations/access.md#grants).");
   private static final Key<List<String>> WRITE =
-      Key.of(USERS + ".*.write", Types.listOf(Types.TEXT)).reloadable();
+      Key.of(USERS + ".*.write", Types.listOf(Types.TEXT))
+          .reloadable()
+          .describeDefault("all tables")
+          .describe("Tables that the user may read and write.");
 
   @Override
   public Class<AccessConfig> type() {

@@ -10,7 +10,12 @@ import java.util.List;
 /// `[admin]`: the admin socket.
 final class AdminSection implements Section<Config.Admin> {
   private static final Key<Path> UDS_PATH =
-      Key.of("admin.uds_path", Types.PATH).withAliases("admin.path").orElse(Config.Admin.UDS_PATH);
+      Key.of("admin.uds_path", Types.PATH)
+          .withAliases("admin.path")
+          .orElse(Config.Admin.UDS_PATH)
+          .describe(
+              "Path of the [admin socket](admin.md). The packages, `init` and `join` set it to"
+                  + " `/run/verdigris/admin.sock`.");
 
   @Override
   public Class<Config.Admin> type() {

@@ -14,21 +14,55 @@ import java.util.List;
 
 /// `[db]`: the database and its schema.
 final class DbSection implements Section<Db> {
-  private static final Key<Path> FILE = Key.of("db.path", PATH).required();
+  private static final Key<Path> FILE =
+      Key.of("db.path", PATH)
+          .required()
+          .describe("The SQLite database. Its directory is created if necessary.");
   private static final Key<List<Path>> SCHEMA_PATHS =
-      Key.of("db.schema_paths", Types.listOf(PATH)).orElse(List.of()).reloadable();
+      Key.of("db.schema_paths", Types.listOf(PATH))
+          .orElse(List.of())
+          .reloadable()
+          .describe(
+              "[Schema files](../guides/schema.md), or directories of `*.sql` files (sorted by"
+                  + " name, not recursive).");
   private static final Key<Boolean> SCHEMA_STRICT =
-      Key.of("db.schema_strict", FLAG).orElse(false).reloadable();
-  private static final Key<Ddl> DDL = Key.of("db.ddl", Types.choice(Ddl.class)).reloadable();
-  private static final Key<Path> SUBSCRIPTIONS_PATH = Key.of("db.subscriptions_path", PATH);
+      Key.of("db.schema_strict", FLAG)
+          .orElse(false)
+          .reloadable()
+          .describe(
+              "Fail at startup if the schema is invalid or unreadable, instead of using the"
+                  + " stored one.");
+  private static final Key<Ddl> DDL =
+      Key.of("db.ddl", Types.choice(Ddl.class))
+          .reloadable()
+          .describeDefault("`local` with schema paths, else `cluster`")
+          .describe(
+              "How [DDL](../guides/schema.md#use-ddl-statements) is handled: `cluster`, `local`"
+                  + " or `refuse`.");
+  private static final Key<Path> SUBSCRIPTIONS_PATH =
+      Key.of("db.subscriptions_path", PATH)
+          .describeDefault("`subscriptions/NAME` next to the database file `NAME`")
+          .describe(
+              "Directory for live query results. The node locks it, so each node needs its own.");
   private static final Key<Long> CACHE_SIZE =
       Key.of("db.cache_size_kib", Types.number(Integer.MIN_VALUE, Integer.MAX_VALUE))
           .orElse(Db.CACHE_SIZE_KIB)
-          .reloadable();
+          .reloadable()
+          .describe(
+              "Page cache limit for the whole node, as for `PRAGMA cache_size` (negative means"
+                  + " KiB). It is not allocated up front, and other pages come from the operating"
+                  + " system's cache. The writer gets half. A connection releases its share after"
+                  + " 30 idle seconds. The default and Corrosion's `-1048576` are capped by the"
+                  + " [memory limit](../operations/limits.md#memory-limit).");
   private static final Key<Db.Synchronous> SYNCHRONOUS =
       Key.of("db.synchronous", Types.choice(Db.Synchronous.class))
           .orElse(Db.Synchronous.NORMAL)
-          .reloadable();
+          .reloadable()
+          .describe(
+              "`normal` survives a process crash. `full` also survives a power failure, at one"
+                  + " `fsync` per group commit. After the next start, `full` also lets the"
+                  + " [subscriptions](live-queries.md#new-actors-and-power-failures) of all clients"
+                  + " survive a power failure.");
 
   @Override
   public Class<Db> type() {

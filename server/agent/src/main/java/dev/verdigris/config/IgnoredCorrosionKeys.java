@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 
 /// Corrosion keys that Verdigris does not need. They are accepted, and the node logs once why they
-/// have no effect. `docs/reference/configuration.md` has the same table.
+/// have no effect. `docs/reference/configuration.md` is generated from this list.
 ///
 /// @param keys the paths of the keys; the path of a table covers all keys in it
 record IgnoredCorrosionKeys(List<String> keys, String reason) {

@@ -15,14 +15,24 @@ final class LogSection implements Section<Config.Log> {
   }
 
   private static final Key<Format> FORMAT =
-      Key.of("log.format", Types.choice(Format.class)).orElse(Format.PLAINTEXT).reloadable();
+      Key.of("log.format", Types.choice(Format.class))
+          .orElse(Format.PLAINTEXT)
+          .reloadable()
+          .describe("`plaintext`, or `json` for one object per line.");
 
   /// Has no default, so that only a terminal gets colors. Corrosion also writes colors to files
   /// whenever a `[log]` section exists.
-  private static final Key<Boolean> COLORS = Key.of("log.colors", Types.FLAG).reloadable();
+  private static final Key<Boolean> COLORS =
+      Key.of("log.colors", Types.FLAG)
+          .reloadable()
+          .describeDefault("on for a terminal, unless `NO_COLOR` is set")
+          .describe("Color the level in plain text.");
 
   private static final Key<String> LEVEL =
-      Key.of("log.level", Types.TEXT).orElse(LogFilter.DEFAULT.text()).reloadable();
+      Key.of("log.level", Types.TEXT)
+          .orElse(LogFilter.DEFAULT.text())
+          .reloadable()
+          .describe("A log filter.");
 
   @Override
   public Class<Config.Log> type() {

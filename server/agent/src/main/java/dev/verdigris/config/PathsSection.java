@@ -13,7 +13,11 @@ final class PathsSection implements Section<PathsConfig> {
   static final Key<RelativeTo> RELATIVE_TO =
       Key.of("paths.relative_to", Types.choice(RelativeTo.class))
           .orElse(RelativeTo.WORKING_FOLDER)
-          .reloadable();
+          .reloadable()
+          .describe(
+              "Base of relative paths in the file and in variables: the working directory"
+                  + " (`working-folder`) or the file's directory (`file`). Setting either silences"
+                  + " the warning.");
 
   @Override
   public Class<PathsConfig> type() {

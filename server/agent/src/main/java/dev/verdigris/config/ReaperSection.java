@@ -40,17 +40,35 @@ final class ReaperSection implements Section<Reaper> {
   private static final Duration RETENTION_MAX = Duration.ofDays(100 * 365);
 
   private static final Key<Duration> RETENTION =
-      Key.of("reaper.retention", ReaperSection::retention).reloadable();
+      Key.of("reaper.retention", ReaperSection::retention)
+          .reloadable()
+          .describeDefault(
+              "inherited from the cluster, or else 7 days for the service catalog and forever"
+                  + " for other tables")
+          .describe(
+              "Retention for tables without their own. Other nodes inherit it within about a"
+                  + " minute. It must be above zero and at most 100 years; less than a day counts"
+                  + " as a day.");
   private static final Key<Duration> TABLE_RETENTION =
-      Key.of(TABLES + ".*.retention", ReaperSection::retention).required().reloadable();
+      Key.of(TABLES + ".*.retention", ReaperSection::retention)
+          .required()
+          .reloadable()
+          .describeDefault("required in `[reaper.tables.NAME]`")
+          .describe("Retention for one table.");
   private static final Key<String> MATCH_FILTER =
-      Key.of(TABLES + ".*.match_filter", Types.TEXT).reloadable();
+      Key.of(TABLES + ".*.match_filter", Types.TEXT)
+          .reloadable()
+          .describe("SQL condition on the key columns. Only matching tombstones are collected.");
   private static final Key<Duration> CHECK_INTERVAL =
       Key.of("reaper.check_interval", Types.seconds(1, 31_536_000))
           .orElse(Reaper.CHECK_INTERVAL)
-          .reloadable();
+          .reloadable()
+          .describe("Seconds between the starts of two scans, at least 1.");
   private static final Key<Long> ROW_LIMIT =
-      Key.of("reaper.row_limit", number(1, 1_000_000)).orElse(Reaper.ROW_LIMIT).reloadable();
+      Key.of("reaper.row_limit", number(1, 1_000_000))
+          .orElse(Reaper.ROW_LIMIT)
+          .reloadable()
+          .describe("Tombstones removed per transaction.");
 
   @Override
   public Class<Reaper> type() {

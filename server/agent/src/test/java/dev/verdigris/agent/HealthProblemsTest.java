@@ -159,15 +159,6 @@ class HealthProblemsTest {
   }
 
   @Test
-  void manualDescribesEveryCode() throws IOException {
-    String manual = Files.readString(Path.of("../../docs/operations/monitoring.md"));
-    for (ProblemCode code : ProblemCode.values()) {
-      assertThat(manual)
-          .contains("| `" + code.code() + "` | " + (code.isCritical() ? "yes" : "no"));
-    }
-  }
-
-  @Test
   void divergenceFailsHealthAndReadinessButADuplicateActorDoesNot() throws Exception {
     try (Agent agent = start("a", METRICS)) {
       agent.node().catchUp().awaitReady();

@@ -16,8 +16,8 @@ import tools.jackson.core.JsonToken;
 import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.json.JsonFactory;
 
-/// Checks that the dashboard and the alerts use only documented metrics. `TelemetryServiceTest`
-/// compares the documented metrics with those of a running node.
+/// Checks that the dashboard and the alerts use only documented metrics. `MetricsPageTest`
+/// generates that list from a running node.
 class MonitoringFilesTest {
   private static final Path DOCS = Path.of("../..", "docs");
   private static final Pattern DOCUMENTED_METRIC =

@@ -22,11 +22,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -34,18 +31,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Tests the metrics and traces that two nodes export after one of them has handled writes.
 class TelemetryServiceTest {
-  private static final Path PAGE = Path.of("../..", "docs/reference/metrics.md");
-  private static final Pattern DOCUMENTED_METRIC =
-      Pattern.compile(
-          "^\\| `(\\w+)` \\| (counter|gauge|histogram|summary) \\| ([^|]+) \\| (.+) \\|$",
-          Pattern.MULTILINE);
-  private static final Pattern EXPORTED =
-      Pattern.compile("^# HELP (\\w+) (.+)\n# TYPE \\1 (\\w+)$", Pattern.MULTILINE);
-
-  /// Metrics that appear only after the first JVM garbage collection.
-  private static final Pattern GC_METRICS =
-      Pattern.compile("jvm_gc_(pause|concurrent_phase_time).*");
-
   /// Matches the trace ID, span ID, optional parent ID and name of a span in OTLP's protobuf
   /// encoding.
   private static final Pattern SPAN =
@@ -214,61 +199,6 @@ class TelemetryServiceTest {
                     .findFirst(),
             Optional::isPresent)
         .orElseThrow();
-  }
-
-  /// Also compares the help texts with the manual, so that neither can change without the other.
-  @Test
-  void exportedMetricsMatchTheManual() throws Exception {
-    Map<String, String> documented =
-        DOCUMENTED_METRIC
-            .matcher(Files.readString(PAGE))
-            .results()
-            .collect(
-                Collectors.toMap(row -> row.group(1), row -> row.group(2) + ": " + row.group(4)));
-    var exported =
-        new TreeMap<>(
-            EXPORTED
-                .matcher(scrape(writer) + scrapeDiscovery())
-                .results()
-                .collect(
-                    Collectors.toMap(
-                        metric -> metric.group(1),
-                        TelemetryServiceTest::typeAndHelp,
-                        (first, _) -> first)));
-    exported
-        .keySet()
-        .removeIf(
-            name ->
-                name.endsWith("_max") // the maximum of a histogram
-                    && exported.containsKey(name.substring(0, name.length() - "_max".length())));
-    documented
-        .keySet()
-        .removeIf(name -> GC_METRICS.matcher(name).matches() && !exported.containsKey(name));
-    assertThat(documented).containsExactlyInAnyOrderEntriesOf(exported);
-  }
-
-  /// Uses a node of its own, because the catalog's writes would change the counts of the others.
-  private static String scrapeDiscovery() throws Exception {
-    String config =
-        """
-        db.path = '%1$s/discovery/state.db'
-        api.bind_addr = '127.0.0.1:0'
-        gossip.bind_addr = '127.0.0.1:0'
-        gossip.plaintext = true
-        admin.uds_path = '%1$s/discovery/admin.sock'
-        telemetry.prometheus.addr = '127.0.0.1:0'
-        discovery.node_name = 'a'
-        discovery.dns_addr = '127.0.0.1:0'
-        discovery.consul_api_addr = '127.0.0.1:0'
-        """
-            .formatted(directory);
-    try (Agent agent = Agent.start(Config.parse(config, "discovery", Map.of()))) {
-      return scrape(agent);
-    }
-  }
-
-  private static String typeAndHelp(MatchResult metric) {
-    return metric.group(3) + ": " + metric.group(2);
   }
 
   @Test

@@ -42,33 +42,78 @@ public final class BridgeSection implements ComponentType<BridgeConfig> {
 
   private static final String QUERIES = "bridge.queries";
   private static final long COUNT_MAX = 10_000_000;
-  private static final Key<String> REGION = Key.of("bridge.region", BridgeSection::region);
-  private static final Key<String> NAME = Key.of("bridge.name", Types.TEXT);
+  private static final Key<String> REGION =
+      Key.of("bridge.region", BridgeSection::region)
+          .describe(
+              "The region's name, case-insensitive. A gateway requires this key, `bridge.name`"
+                  + " and both URLs.");
+  private static final Key<String> NAME =
+      Key.of("bridge.name", Types.TEXT)
+          .describe("The gateway's name, which should be its node name.");
   private static final Key<Boolean> DISCOVERY =
-      Key.of("bridge.discovery", Types.FLAG).orElse(true).reloadable();
-  private static final ApiKeys REGIONAL = new ApiKeys("bridge.regional.");
-  private static final ApiKeys GLOBAL = new ApiKeys("bridge.global.");
-  private static final Key<Direction> DIRECTION = key("direction", Types.choice(Direction.class));
-  private static final Key<String> QUERY = key("query", BridgeSection::select);
-  private static final Key<String> TABLE = key("table", Types.TEXT);
+      Key.of("bridge.discovery", Types.FLAG)
+          .orElse(true)
+          .reloadable()
+          .describe(
+              "Run the built-in bridges `discovery-export`, `discovery-import`,"
+                  + " `discovery-detail-export` and `discovery-detail-import`. They have no breaker"
+                  + " unless you set a percentage.");
+  private static final ApiKeys REGIONAL =
+      new ApiKeys(
+          "bridge.regional.",
+          "HTTP API of this host's regional node, with a port.",
+          "Token for that API, of a user who may write `bridge_*`, `discovery_*` and the"
+              + " bridged tables.");
+  private static final ApiKeys GLOBAL =
+      new ApiKeys("bridge.global.", "HTTP API of this node.", "Token for that API.");
+  private static final Key<Direction> DIRECTION =
+      key("direction", Types.choice(Direction.class))
+          .describe("`up` from the region to the global cluster, or `down`.");
+  private static final Key<String> QUERY =
+      key("query", BridgeSection::select)
+          .describe("A live query without parameters, on the source cluster.");
+  private static final Key<String> TABLE =
+      key("table", Types.TEXT)
+          .describe(
+              "The [target table](regions.md#queries-and-target-tables) in the other cluster.");
   private static final Key<List<String>> HEALTH =
-      key("health_columns", Types.listOf(Types.TEXT)).orElse(List.of());
-  private static final Key<Long> DELETES = key("max_delete_percent", Types.number(0, 100));
-  private static final Key<Long> ADDS = key("max_add_percent", Types.number(0, COUNT_MAX));
+      key("health_columns", Types.listOf(Types.TEXT))
+          .orElse(List.of())
+          .describe("An update that changes one of these columns is never held back or delayed.");
+  private static final Key<Long> DELETES =
+      key("max_delete_percent", Types.number(0, 100))
+          .describeDefault("25 up, 50 down")
+          .describe("Share of the rows that may be deleted within the window.");
+  private static final Key<Long> ADDS =
+      key("max_add_percent", Types.number(0, COUNT_MAX))
+          .describeDefault("100 up, unlimited down")
+          .describe("Share of the rows that may be added within the window.");
   private static final Key<Long> MIN_ROWS =
-      key("min_change_rows", Types.number(0, COUNT_MAX)).orElse(10L);
+      key("min_change_rows", Types.number(0, COUNT_MAX))
+          .orElse(10L)
+          .describe("Rows that may be added or deleted within the window, whatever their share.");
   private static final Key<Duration> WINDOW =
-      key("window_secs", Types.seconds(1, 86_400)).orElse(Duration.ofMinutes(10));
-  private static final Key<Long> ROWS = key("max_rows", Types.number(1, COUNT_MAX));
+      key("window_secs", Types.seconds(1, 86_400))
+          .orElse(Duration.ofMinutes(10))
+          .describe("Seconds for which the breaker counts a change.");
+  private static final Key<Long> ROWS =
+      key("max_rows", Types.number(1, COUNT_MAX))
+          .describeDefault("10,000 up, 100,000 down and for details")
+          .describe("Size of the result.");
   private static final Key<Long> RATE =
-      key("max_rows_per_second", Types.number(1, COUNT_MAX)).orElse(1_000L);
+      key("max_rows_per_second", Types.number(1, COUNT_MAX))
+          .orElse(1_000L)
+          .describe("Rows that a gateway writes per second. Further changes wait, and coalesce.");
 
   private record ApiKeys(Key<URI> url, Key<String> token, Key<Path> caFile) {
-    ApiKeys(String prefix) {
+    ApiKeys(String prefix, String urlDescription, String tokenDescription) {
       this(
-          Key.of(prefix + "url", BridgeSection::url).reloadable(),
-          Key.of(prefix + "token", Types.TEXT).secret().reloadable(),
-          Key.of(prefix + "ca_file", Types.PATH).reloadable());
+          Key.of(prefix + "url", BridgeSection::url).reloadable().describe(urlDescription),
+          Key.of(prefix + "token", Types.TEXT).secret().reloadable().describe(tokenDescription),
+          Key.of(prefix + "ca_file", Types.PATH)
+              .reloadable()
+              .describeDefault("the JVM's trust store")
+              .describe("CA of that API's certificate."));
     }
 
     @Nullable Api read(Values values) {

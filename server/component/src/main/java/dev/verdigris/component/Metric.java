@@ -6,7 +6,7 @@ import java.util.function.DoubleSupplier;
 /// A metric of a component, which is read at each scrape.
 ///
 /// @param name the exported name, which starts with `verdigris_` or `corro_`
-/// @param help the description, which the manual's list of metrics repeats
+/// @param help the description, from which `docs/reference/metrics.md` is generated
 /// @param labels fixed labels; their values must never come from users
 /// @param value must be fast and thread-safe
 public record Metric(

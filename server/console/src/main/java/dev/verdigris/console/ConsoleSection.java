@@ -11,7 +11,12 @@ import java.util.List;
 /// `[console]`: the web console.
 public final class ConsoleSection implements ComponentType<ConsoleConfig> {
   private static final Key<Boolean> ENABLED =
-      Key.of("console.enabled", Types.FLAG).orElse(true).reloadable();
+      Key.of("console.enabled", Types.FLAG)
+          .orElse(true)
+          .reloadable()
+          .describe(
+              "Serve the [web console](../operations/console.md) at `/ui` on the addresses of"
+                  + " the HTTP API.");
 
   @Override
   public Class<ConsoleConfig> type() {

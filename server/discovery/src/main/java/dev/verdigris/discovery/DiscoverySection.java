@@ -34,38 +34,77 @@ public final class DiscoverySection implements ComponentType<DiscoveryConfig> {
   private static final Duration DEREGISTER_AFTER_MIN = Duration.ofMinutes(1);
 
   private static final Key<String> NODE_NAME =
-      Key.of("discovery.node_name", DiscoverySection::name);
+      Key.of("discovery.node_name", DiscoverySection::name)
+          .describeDefault("the host name")
+          .describe("This node's name in the catalog. Each node needs its own.");
   private static final Key<String> DATACENTER =
-      Key.of("discovery.datacenter", DiscoverySection::datacenter).orElse(Node.DEFAULT_DATACENTER);
+      Key.of("discovery.datacenter", DiscoverySection::datacenter)
+          .orElse(Node.DEFAULT_DATACENTER)
+          .describe("The datacenter of this node. Lookups that specify none stay in it.");
   private static final Key<String> ADVERTISE_ADDR =
-      Key.of("discovery.advertise_addr", DiscoverySection::host).reloadable();
+      Key.of("discovery.advertise_addr", DiscoverySection::host)
+          .reloadable()
+          .describeDefault("the gossip address")
+          .describe(
+              "IP address or host name of this node, for instances without their own address.");
   private static final Key<List<String>> NODE_META =
-      Key.of("discovery.node_meta", ServicesSection.PAIRS).orElse(List.of()).reloadable();
+      Key.of("discovery.node_meta", ServicesSection.PAIRS)
+          .orElse(List.of())
+          .reloadable()
+          .describe("Metadata of this node, such as `{ rack = \"r12\" }` or `[\"rack=r12\"]`.");
   private static final Key<List<Path>> SERVICE_PATHS =
-      Key.of("discovery.service_paths", Types.listOf(Types.PATH)).orElse(List.of()).reloadable();
-  private static final Key<Path> CHECK_CA_FILE = Key.of("discovery.check_ca_file", Types.PATH);
+      Key.of("discovery.service_paths", Types.listOf(Types.PATH))
+          .orElse(List.of())
+          .reloadable()
+          .describe(
+              "[Definition files](discovery.md#service-definitions), or directories of `*.json`"
+                  + " and `*.hcl` files. Changes apply within 2 seconds.");
+  private static final Key<Path> CHECK_CA_FILE =
+      Key.of("discovery.check_ca_file", Types.PATH)
+          .describeDefault("[the host's CAs](discovery.md#names-and-certificates-of-checks)")
+          .describe("The only CAs that HTTPS and TLS checks trust.");
   private static final Key<Duration> REMOVE_AFTER =
       Key.of(
               "discovery.remove_failed_nodes_after",
               Types.seconds(1, Duration.ofDays(3650).toSeconds()))
           .orElse(Duration.ofDays(3))
-          .reloadable();
+          .reloadable()
+          .describe(
+              "Seconds for which a node must be down before its rows are deleted from the"
+                  + " catalog. The default is 72 hours.");
   private static final Key<Duration> KEEP_UNSUPERVISED =
       Key.of("discovery.keep_unsupervised_for", Types.seconds(0, Duration.ofDays(365).toSeconds()))
           .orElse(DiscoveryConfig.Limits.UNSUPERVISED_DEFAULT)
-          .reloadable();
+          .reloadable()
+          .describe(
+              "Seconds that this node keeps returning the [instances of a node that is"
+                  + " down](discovery.md#unsupervised-instances), while peers confirm them. With 0,"
+                  + " it drops them with their node. Use the same value on all nodes.");
   private static final Key<Duration> KEEP_RESTARTING =
       Key.of("discovery.keep_restarting_for", Types.seconds(0, Duration.ofDays(365).toSeconds()))
           .orElse(DiscoveryConfig.Limits.RESTART_DEFAULT)
-          .reloadable();
+          .reloadable()
+          .describe(
+              "Grace period in seconds after this node stops gracefully. During it, an instance"
+                  + " whose checks [peers cannot run](discovery.md#unsupervised-instances) stays in"
+                  + " the answers if its port is open.");
   private static final Key<Duration> KEEP_DELETED_KEYS =
       Key.of(
               "discovery.keep_deleted_keys_for",
               Types.seconds(0, DeletedKeys.RETENTION_MAX.toSeconds()))
           .orElse(DeletedKeys.RETENTION_DEFAULT)
-          .reloadable();
-  private static final Key<Long> MAX_SERVICES = limit("discovery.max_services");
-  private static final Key<Long> MAX_CHECKS = limit("discovery.max_checks");
+          .reloadable()
+          .describe(
+              "Seconds for which this node keeps the [values of deleted KV"
+                  + " keys](../guides/kv.md#recover-deleted-keys), up to 30 days. It checks for"
+                  + " older ones every 5 minutes. With 0, it keeps none. A lower value also removes"
+                  + " those that it already has.");
+  private static final Key<Long> MAX_SERVICES =
+      limit("discovery.max_services")
+          .describe("The most instances that this node registers, up to 1,000,000.");
+  private static final Key<Long> MAX_CHECKS =
+      limit("discovery.max_checks")
+          .describe("The most checks that this node registers, up to 1,000,000.");
 
   private static Key<Long> limit(String path) {
     return Key.of(path, Types.number(1, REGISTRATIONS_MAX))

@@ -40,27 +40,44 @@ final class ServicesSection {
         }
       };
 
-  private static final Key<String> NAME = text("name").required();
+  private static final Key<String> NAME =
+      text("name").required().describe("The name of the service.");
 
   /// The keys by the name of their field in a JSON definition.
   private static final List<Map.Entry<String, Key<?>>> SERVICE_KEYS =
       List.of(
           Map.entry("name", NAME),
-          Map.entry("id", text("id")),
-          Map.entry("address", text("address")),
-          Map.entry("port", key("port", Types.number(0, 65_535))),
-          Map.entry("tags", key("tags", Types.listOf(Types.TEXT))));
+          Map.entry(
+              "id",
+              text("id")
+                  .describeDefault("the name")
+                  .describe("Unique among this node's instances.")),
+          Map.entry(
+              "address",
+              text("address")
+                  .describeDefault("the node's address")
+                  .describe("IP address or host name.")),
+          Map.entry("port", key("port", Types.number(0, 65_535)).describe("The port.")),
+          Map.entry("tags", key("tags", Types.listOf(Types.TEXT)).describe("Tags.")));
 
-  private static final Key<List<String>> META = key("meta", PAIRS);
+  private static final Key<List<String>> META =
+      key("meta", PAIRS).describe("Metadata, such as `{ version = \"2\" }` or `[\"version=2\"]`.");
 
   private static final List<Map.Entry<String, Key<?>>> CHECK_KEYS =
       List.of(
-          Map.entry("http", text("check.http")),
-          Map.entry("tcp", text("check.tcp")),
-          Map.entry("grpc", text("check.grpc")),
-          Map.entry("ttl", text("check.ttl")),
-          Map.entry("interval", text("check.interval")),
-          Map.entry("timeout", text("check.timeout")));
+          Map.entry("http", text("check.http").describe("URL for an HTTP check.")),
+          Map.entry("tcp", text("check.tcp").describe("`HOST:PORT` for a TCP check.")),
+          Map.entry(
+              "grpc",
+              text("check.grpc").describe("`HOST:PORT` or `HOST:PORT/SERVICE` for a gRPC check.")),
+          Map.entry(
+              "ttl", text("check.ttl").describe("Duration for a TTL check, such as `\"30s\"`.")),
+          Map.entry(
+              "interval",
+              text("check.interval").describeDefault("`\"10s\"`").describe("Time between probes.")),
+          Map.entry(
+              "timeout",
+              text("check.timeout").describeDefault("`\"10s\"`").describe("Timeout of a probe.")));
 
   private static final String DEFAULT_INTERVAL = "10s";
 

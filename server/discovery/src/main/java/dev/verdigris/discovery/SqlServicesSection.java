@@ -18,9 +18,17 @@ final class SqlServicesSection {
   private static final Pattern NAME_SYNTAX = Pattern.compile("[\\w.-]{1,63}");
 
   private static final Key<String> NAME =
-      Key.of(TABLES + ".*.name", SqlServicesSection::name).required().reloadable();
+      Key.of(TABLES + ".*.name", SqlServicesSection::name)
+          .required()
+          .reloadable()
+          .describe(
+              "Identifies the query in messages: up to 63 letters, digits, `-`, `_` and `.`. It"
+                  + " is not the name of a service.");
   private static final Key<String> QUERY =
-      Key.of(TABLES + ".*.query", Types.TEXT).required().reloadable();
+      Key.of(TABLES + ".*.query", Types.TEXT)
+          .required()
+          .reloadable()
+          .describe("The `SELECT` that returns the instances.");
 
   private SqlServicesSection() {}
 

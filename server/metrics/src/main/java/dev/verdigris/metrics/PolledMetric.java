@@ -8,7 +8,7 @@ import java.util.function.ToDoubleFunction;
 ///
 /// @param name the exported name
 /// @param labels the fixed labels; no label value comes from user input
-/// @param help the description, which `docs/reference/metrics.md` must repeat exactly
+/// @param help the description, from which `docs/reference/metrics.md` is generated
 record PolledMetric(
     Metric.Kind kind,
     String name,

@@ -298,7 +298,7 @@ final class PolledMetrics {
             "verdigris_recently_discarded_writes",
             "Writes to users' tables that concurrent changes have discarded in the last hour.",
             MetricsSnapshot::recentDiscards),
-        gauge("corro_db_size", "Size of the database file.", f -> f.io().databaseBytes()),
+        gauge("corro_db_size", "Size of the database file in bytes.", f -> f.io().databaseBytes()),
         gauge(
             "corro_db_freelist_count",
             "Unused pages in the database file that are available for reuse.",

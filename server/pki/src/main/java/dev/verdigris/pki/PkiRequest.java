@@ -9,25 +9,40 @@ import org.jspecify.annotations.Nullable;
 
 /// The admin requests in the group `Pki`.
 public sealed interface PkiRequest extends AdminRequest {
-  /// The reply is the token's text.
+  /// Request `{"Pki":{"CreateToken":{"ttl_secs":N,"uses":N}}}`: The new join token, as a string.
+  /// `uses` may be `"unlimited"`. Optional: `replace` and `signer` (booleans), and `authority` (the
+  /// CA's key).
   record CreateToken(TokenLimits limits, Authority authority) implements PkiRequest {}
 
+  /// Request `{"Pki":"ListTokens"}`: For each usable token,
+  /// `{id, expires, uses_left, replace, signer}`.
   record ListTokens() implements PkiRequest {}
 
+  /// Request `{"Pki":{"RevokeToken":"ID"}}`: Makes the token unusable.
   record RevokeToken(String id) implements PkiRequest {}
 
+  /// Request `{"Pki":"ListNodes"}`: For each node with an unexpired certificate,
+  /// `{name, id, addr, expires, revoked, signer, unattended}`.
   record ListNodes() implements PkiRequest {}
 
+  /// Request `{"Pki":{"RevokeNode":"NAME"}}`:
+  /// [Revokes](../operations/certificates.md#revoke-a-node) the nodes with this name or ID.
   record RevokeNode(String nameOrId) implements PkiRequest {}
 
-  /// Renews the certificate of the node that receives the request.
+  /// Request `{"Pki":"Renew"}`: Replaces this node's key and certificate.
   record Renew() implements PkiRequest {}
 
-  /// Makes the node that receives the request a signer.
+  /// Request `{"Pki":{"AddSigner":"AUTHORITY"}}`: Makes this node a signer.
   record AddSigner(Authority authority) implements PkiRequest {}
 
+  /// Request `{"Pki":{"Rotate":"AUTHORITY"}}`: Starts to
+  /// [replace the CA](../operations/certificates.md#replace-the-ca).
   record Rotate(Authority authority) implements PkiRequest {}
 
+  /// Request `{"Pki":"Status"}`:
+  /// `{ca, expires, rotating, has_ca_key, signers, behind, unreported}`. `signers` and `behind`
+  /// list `{name, up}`. `unreported` has the addresses of members that have not reported a
+  /// certificate.
   record Status() implements PkiRequest {}
 
   /// What permits a request that adds signers or replaces the CA.

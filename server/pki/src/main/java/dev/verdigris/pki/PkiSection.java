@@ -16,19 +16,41 @@ import java.util.stream.Stream;
 
 /// The `[pki]` configuration section, which `verdigris init` and `verdigris join` write.
 public final class PkiSection implements ComponentType<PkiConfig> {
-  private static final Key<Path> DIRECTORY = Key.of("pki.directory", Types.PATH);
+  private static final Key<Path> DIRECTORY =
+      Key.of("pki.directory", Types.PATH)
+          .describeDefault("required")
+          .describe(
+              "Directory of the keys, which the node locks. `[gossip.tls]` must use its"
+                  + " `node.pem` and `revoked.pem`.");
   private static final Key<Endpoint> SIGNER =
-      Key.of("pki.signer", PkiSection::endpoint).reloadable();
-  private static final Key<InetSocketAddress> BIND_ADDR = Key.of("pki.bind_addr", Types.ADDRESS);
+      Key.of("pki.signer", PkiSection::endpoint)
+          .reloadable()
+          .describeDefault("required")
+          .describe(
+              "`HOST:PORT` of a signer or another member, tried after those that the cluster lists."
+                  + " With `pki.bind_addr`, the address at which other nodes reach this one.");
+  private static final Key<InetSocketAddress> BIND_ADDR =
+      Key.of("pki.bind_addr", Types.ADDRESS)
+          .describeDefault("the gossip address")
+          .describe("TCP address for joins and renewals. Set it only on a signer.");
   private static final Key<Duration> LIFETIME =
       Key.of(
               "pki.certificate_lifetime_secs",
               Types.seconds(10, Enrollment.AUTHORITY_LIFETIME.toSeconds()))
           .orElse(PkiConfig.CERTIFICATE_LIFETIME)
-          .reloadable();
+          .reloadable()
+          .describe(
+              "On a signer, the lifetime of new certificates, at least 10 seconds. A host that"
+                  + " joined with an unlimited token gets at most 7 days, unless that was a signer"
+                  + " token. Nodes renew after a third of the lifetime.");
 
   private static final Key<Path> JOIN_TOKEN_FILE =
-      Key.of("pki.join_token_file", Types.PATH).reloadable();
+      Key.of("pki.join_token_file", Types.PATH)
+          .reloadable()
+          .describe(
+              "A file with a join token, for an [unattended"
+                  + " host](../operations/fleet.md#unattended-hosts). The node uses it if its"
+                  + " certificate has expired, and stops if it is revoked.");
 
   private static Endpoint endpoint(Setting setting) throws InvalidValueException {
     try {

@@ -15,14 +15,25 @@ public final class LimitsSection implements ComponentType<LimitsConfig> {
   private static final long DAY_SECONDS = 86_400;
   private static final long MEMORY_MIB_MIN = 16;
 
-  private static final Key<Duration> READ_TIMEOUT = timeout("limits.read_timeout_secs");
-  private static final Key<Duration> WRITE_TIMEOUT = timeout("limits.write_timeout_secs");
+  private static final Key<Duration> READ_TIMEOUT =
+      timeout("limits.read_timeout_secs")
+          .describe("Time limit of a statement on a read connection. 0 means no limit.");
+  private static final Key<Duration> WRITE_TIMEOUT =
+      timeout("limits.write_timeout_secs")
+          .describe(
+              "Time limit of a statement or HTTP transaction on the writer. 0 means no limit.");
   private static final Key<Long> SLOW_STATEMENT =
       Key.of("limits.slow_statement_ms", Types.number(0, DAY_SECONDS * 1_000))
           .orElse(StatementLimits.DEFAULT.slowThreshold().toMillis())
-          .reloadable();
+          .reloadable()
+          .describe("Running time from which a statement is logged. 0 disables the log.");
   private static final Key<Long> MEMORY =
-      Key.of("limits.memory_mib", Types.number(MEMORY_MIB_MIN, Integer.MAX_VALUE)).reloadable();
+      Key.of("limits.memory_mib", Types.number(MEMORY_MIB_MIN, Integer.MAX_VALUE))
+          .reloadable()
+          .describeDefault(
+              "its share of the [memory limit](../operations/limits.md#memory-limit), or twice"
+                  + " the page cache if that is larger")
+          .describe("Memory budget of all running statements and templates, at least 16.");
 
   private static Key<Duration> timeout(String path) {
     return Key.of(path, Types.seconds(0, DAY_SECONDS)).orElse(Duration.ZERO).reloadable();

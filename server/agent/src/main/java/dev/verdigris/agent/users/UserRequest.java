@@ -11,17 +11,33 @@ import org.jspecify.annotations.Nullable;
 
 /// An admin request in the group `User`. Requests contain hashes, never secrets.
 public sealed interface UserRequest extends AdminRequest {
-  /// Creates a user.
+  /// Request `{"User":{"Add":{"name":"app","role":"write"}}}`: Creates a cluster user. Optional
+  /// fields: `register`, the lists `read` and `write`, the hashes `token` and `password`, and
+  /// `certificate`.
   record Add(String name, Changes changes) implements UserRequest {}
 
-  /// Changes an existing user.
+  /// Request `{"User":{"Set":{"name":"app"}}}`: Changes the fields that are given. Also accepts
+  /// `"all_tables":true`, and `revoke` with the ID of a credential.
+  ///
+  /// Request `{"User":{"AddWithPolicy":{…}}}`, `{"User":{"SetWithPolicy":{…}}}`: Like `Add` and
+  /// `Set`, with `"no_policy":true` or a `policy`: one line per rule, such as
+  /// `service_prefix write blog-`, with the name URL-encoded.
   record Set(String name, Changes changes) implements UserRequest {}
 
+  /// Request `{"User":{"Remove":{"name":"app"}}}`: Removes a cluster user.
   record Remove(String name) implements UserRequest {}
 
+  /// Request `{"User":"List"}`: One
+  /// `{name, source, role, register, read, write, password, password_salt, tokens, tokens_expire, certificates, policy, influences_all_services, changes}`
+  /// for each user, without hashes. `password_salt` is absent without a password. `policy` lists
+  /// rules in HCL, `influences_all_services` is a reason or null, and `changes` lists
+  /// `{item, time, node}`.
   record ListUsers() implements UserRequest {}
 
-  /// Creates, replaces and removes users in one transaction.
+  /// Request
+  /// `{"User":{"Replace":{"users":[{"name":"app","policy":"","token":null,"expiry":null}]}}}`:
+  /// Creates or replaces users who have only this policy and token hash, in one transaction. A null
+  /// `policy` removes the user. `expiry` is an ISO 8601 time in UTC.
   record Replace(List<Replacement> users) implements UserRequest {}
 
   /// A user who has a policy, at most one token, and no tables.

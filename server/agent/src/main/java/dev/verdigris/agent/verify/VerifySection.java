@@ -15,17 +15,29 @@ public final class VerifySection implements ComponentType<VerifySettings> {
   private static final long YEAR_SECONDS = 31_536_000;
 
   private static final Key<Boolean> ENABLED =
-      Key.of("verify.enabled", Types.FLAG).orElse(VerifySettings.DEFAULT.enabled()).reloadable();
+      Key.of("verify.enabled", Types.FLAG)
+          .orElse(VerifySettings.DEFAULT.enabled())
+          .reloadable()
+          .describe(
+              "Whether this node starts comparisons. It always responds to peers and to"
+                  + " `cluster verify`.");
   private static final Key<Boolean> REPAIR =
-      Key.of("verify.repair", Types.FLAG).orElse(VerifySettings.DEFAULT.repair()).reloadable();
+      Key.of("verify.repair", Types.FLAG)
+          .orElse(VerifySettings.DEFAULT.repair())
+          .reloadable()
+          .describe(
+              "Whether this node repairs its wrong rows automatically. Otherwise it reports"
+                  + " them as `divergence`.");
   private static final Key<Duration> INTERVAL =
       Key.of("verify.interval_secs", Types.seconds(1, YEAR_SECONDS))
           .orElse(VerifySettings.DEFAULT.interval())
-          .reloadable();
+          .reloadable()
+          .describe("Pause between two passes over all tables, at least 1.");
   private static final Key<Long> CPU_PERCENT =
       Key.of("verify.cpu_percent", Types.number(1, 100))
           .orElse((long) VerifySettings.DEFAULT.cpuPercent())
-          .reloadable();
+          .reloadable()
+          .describe("Share of one core, 1 to 100. Half of it is left for responding to peers.");
 
   @Override
   public Class<VerifySettings> type() {

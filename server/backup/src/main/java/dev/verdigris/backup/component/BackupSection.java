@@ -19,10 +19,15 @@ import java.util.List;
 
 /// The `[backup]` configuration section, which schedules automatic backups.
 public final class BackupSection implements ComponentType<BackupConfig> {
-  /// The admin request for the backups that no node of the cluster will delete.
+  /// Request `{"Backups":"Unmanaged"}`: `{count, names}`: the backups at the destination that
+  /// [no node will delete](../operations/backup.md#retention), with up to 1,000 names. Fails if
+  /// listing them takes more than 5 s.
   public static final AdminRequest UNMANAGED = AdminRequest.named("Backups", "Unmanaged");
 
-  /// The admin request for the [LatestBackup] of the cluster. It has no reply if none is known.
+  /// Request `{"Backups":"Latest"}`: `{node, made_at, interval_secs}` of the newest scheduled
+  /// backup in the cluster, or of one up to an hour older. Nothing if none is known.
+  ///
+  /// See [LatestBackup].
   public static final AdminRequest LATEST = AdminRequest.named("Backups", "Latest");
 
   private static final long YEAR_SECONDS = 31_536_000;
@@ -30,35 +35,82 @@ public final class BackupSection implements ComponentType<BackupConfig> {
   /// `init` sets this. It is outside `[backup]`, because TOML would reject that section if a user
   /// appended it again.
   private static final Key<Path> DEFAULT_FOLDER =
-      Key.of("db.default_backup_folder", Types.PATH).reloadable();
+      Key.of("db.default_backup_folder", Types.PATH)
+          .reloadable()
+          .describeDefault("none; `init` sets it")
+          .describe(
+              "Directory for the [default backups](../operations/backup.md#default-backups). It"
+                  + " has no effect if `backup.folder` or `backup.s3` is set.");
 
-  private static final Key<Path> FOLDER = Key.of("backup.folder", Types.PATH).reloadable();
+  private static final Key<Path> FOLDER =
+      Key.of("backup.folder", Types.PATH)
+          .reloadable()
+          .describeDefault("required unless `backup.s3` or `db.default_backup_folder`")
+          .describe("Backup directory, which nodes may share. Created if necessary.");
   private static final Key<Duration> INTERVAL =
       Key.of("backup.interval_secs", Types.seconds(60, YEAR_SECONDS))
           .orElse(BackupConfig.INTERVAL)
-          .reloadable();
+          .reloadable()
+          .describe(
+              "Interval, at least 60. The first backup runs when the node has caught up, or"
+                  + " when its newest is this old.");
   private static final Key<Long> KEEP =
-      Key.of("backup.keep", Types.number(1, 10_000)).orElse((long) BackupConfig.KEEP).reloadable();
+      Key.of("backup.keep", Types.number(1, 10_000))
+          .orElse((long) BackupConfig.KEEP)
+          .reloadable()
+          .describe(
+              "Number of its own backups that each node"
+                  + " [keeps](../operations/backup.md#retention).");
 
-  private static final Key<String> BUCKET = Key.of("backup.s3.bucket", Types.TEXT).reloadable();
+  private static final Key<String> BUCKET =
+      Key.of("backup.s3.bucket", Types.TEXT)
+          .reloadable()
+          .describeDefault("required")
+          .describe("An existing bucket.");
   private static final Key<String> PREFIX =
-      Key.of("backup.s3.prefix", Types.TEXT).orElse("").reloadable();
+      Key.of("backup.s3.prefix", Types.TEXT)
+          .orElse("")
+          .reloadable()
+          .describe("Object name prefix, such as `production/`. Nodes may share it.");
   private static final Key<URI> ENDPOINT =
-      Key.of("backup.s3.endpoint", BackupSection::url).reloadable();
-  private static final Key<Path> CA_FILE = Key.of("backup.s3.ca_file", Types.PATH).reloadable();
+      Key.of("backup.s3.endpoint", BackupSection::url)
+          .reloadable()
+          .describeDefault("Amazon S3")
+          .describe("URL of an S3-compatible store.");
+  private static final Key<Path> CA_FILE =
+      Key.of("backup.s3.ca_file", Types.PATH)
+          .reloadable()
+          .describeDefault("the JVM's trust store")
+          .describe("CA of the store's certificate, PEM or DER.");
   private static final Key<String> REGION =
-      Key.of("backup.s3.region", Types.TEXT).orElse("us-east-1").reloadable();
+      Key.of("backup.s3.region", Types.TEXT)
+          .orElse("us-east-1")
+          .reloadable()
+          .describe("Region. Most other stores accept any.");
   private static final Key<String> ACCESS_KEY =
-      Key.of("backup.s3.access_key_id", Types.TEXT).reloadable();
+      Key.of("backup.s3.access_key_id", Types.TEXT)
+          .reloadable()
+          .describeDefault("required with `key`")
+          .describe("Access key ID.");
   private static final Key<String> SECRET =
-      Key.of("backup.s3.secret_access_key", Types.TEXT).secret().reloadable();
+      Key.of("backup.s3.secret_access_key", Types.TEXT)
+          .secret()
+          .reloadable()
+          .describeDefault("required with `key`")
+          .describe("Secret access key.");
 
   private static final Key<BackupConfig.Addressing> ADDRESSING =
-      Key.of("backup.s3.addressing", Types.choice(BackupConfig.Addressing.class)).reloadable();
+      Key.of("backup.s3.addressing", Types.choice(BackupConfig.Addressing.class))
+          .reloadable()
+          .describeDefault("`virtual` for Amazon S3, else `path`")
+          .describe("Whether the bucket's name is part of the host name or of the path.");
   private static final Key<BackupConfig.Credentials> CREDENTIALS =
       Key.of("backup.s3.credentials", Types.choice(BackupConfig.Credentials.class))
           .orElse(BackupConfig.Credentials.KEY)
-          .reloadable();
+          .reloadable()
+          .describe(
+              "`key` uses only `access_key_id` and `secret_access_key`. `role` uses the IAM"
+                  + " role of the Kubernetes pod, the container or the EC2 instance.");
 
   private static URI url(Setting setting) throws InvalidValueException {
     try {

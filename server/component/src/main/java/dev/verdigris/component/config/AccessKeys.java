@@ -15,24 +15,35 @@ public final class AccessKeys {
               USERS + ".*.passwords",
               Types.listOf(hash(PasswordHash::parse, "`verdigris access password`")))
           .secret()
-          .reloadable();
+          .reloadable()
+          .describe("Accepted password hashes, from `verdigris access password` or PostgreSQL.");
   public static final Key<List<TokenHash>> TOKENS =
       Key.of(USERS + ".*.tokens", Types.listOf(hash(TokenHash::parse, "`verdigris access token`")))
           .secret()
-          .reloadable();
+          .reloadable()
+          .describe("Accepted token hashes, from `verdigris access token`.");
   public static final Key<List<String>> CERTIFICATES =
-      Key.of(USERS + ".*.certificates", Types.listOf(Types.TEXT)).reloadable();
+      Key.of(USERS + ".*.certificates", Types.listOf(Types.TEXT))
+          .reloadable()
+          .describe("Accepted common names of client certificates.");
 
   /// Corrosion's single token, which defines one more user.
   public static final Key<String> BEARER_TOKEN =
       Key.of("api.authorization.bearer-token", Types.TEXT)
           .withAliases("api.authorization.bearer", "api.authz.bearer-token", "api.authz.bearer")
           .secret()
-          .reloadable();
+          .reloadable()
+          .describe(
+              "An admin token. If set, every request needs this token or a user's, except the"
+                  + " [probes](http.md#liveness-and-readiness).");
 
   /// Whether clients need a token even if no user has one. If it is not set, they need one once the
   /// cluster has had a user.
-  public static final Key<Boolean> REQUIRED = Key.of("access.required", Types.FLAG).reloadable();
+  public static final Key<Boolean> REQUIRED =
+      Key.of("access.required", Types.FLAG)
+          .reloadable()
+          .describeDefault("`true` once the cluster has had a user")
+          .describe("Require a token even if no user has one.");
 
   private AccessKeys() {}
 

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A configuration key: its path, its type and its default value.
 ///
-/// `docs/reference/configuration.md` has a row for each key. A `*` in the path is a wildcard for a
+/// `docs/reference/configuration.md` is generated from the keys. A `*` in the path is a wildcard for a
 /// user-defined name, as in `tables.*.retention`, or for an index in an array of tables, as in
 /// `pg.*.bind_addr` for `[[pg]]`. Paths are case-insensitive and treat `-` and `_` as equal;
 /// user-defined names keep their spelling.
@@ -18,8 +18,16 @@ import org.jspecify.annotations.Nullable;
 ///     array
 /// @param defaultValue the value if the key is not set; null if there is no default, or if it is
 ///     only known at startup
+/// @param description see [#describe]
+/// @param defaultDescription see [#describeDefault]
 public record Key<T>(
-    String path, Type<T> type, List<String> aliases, @Nullable T defaultValue, Set<Trait> traits) {
+    String path,
+    Type<T> type,
+    List<String> aliases,
+    @Nullable T defaultValue,
+    Set<Trait> traits,
+    String description,
+    String defaultDescription) {
   public enum Trait {
     /// The node does not start unless the key is set.
     REQUIRED,
@@ -34,17 +42,28 @@ public record Key<T>(
 
   /// Returns an optional key that is not reloadable.
   public static <T> Key<T> of(String path, Type<T> type) {
-    return new Key<>(path, type, List.of(), null, Set.of());
+    return new Key<>(path, type, List.of(), null, Set.of(), "", "");
   }
 
   public Key<T> orElse(T value) {
-    return new Key<>(path, type, aliases, value, traits);
+    return new Key<>(path, type, aliases, value, traits, description, defaultDescription);
+  }
+
+  /// Sets the key's text in the manual: Markdown, with links relative to `docs/reference`.
+  public Key<T> describe(String text) {
+    return new Key<>(path, type, aliases, defaultValue, traits, text, defaultDescription);
+  }
+
+  /// Sets what the manual shows instead of the default value, if other keys or the host determine it.
+  public Key<T> describeDefault(String text) {
+    return new Key<>(path, type, aliases, defaultValue, traits, description, text);
   }
 
   public Key<T> withAliases(String... moreAliases) {
     var all = new ArrayList<>(aliases);
     all.addAll(List.of(moreAliases));
-    return new Key<>(path, type, List.copyOf(all), defaultValue, traits);
+    return new Key<>(
+        path, type, List.copyOf(all), defaultValue, traits, description, defaultDescription);
   }
 
   /// Returns the `-file` variant of this secret key, which specifies a file that contains the
@@ -55,7 +74,9 @@ public record Key<T>(
         Types.PATH,
         aliases.stream().map(alias -> alias + FILE_SUFFIX).toList(),
         null,
-        is(Trait.RELOADABLE) ? Set.of(Trait.RELOADABLE) : Set.of());
+        is(Trait.RELOADABLE) ? Set.of(Trait.RELOADABLE) : Set.of(),
+        "File that contains the value of `" + path.substring(path.lastIndexOf('.') + 1) + "`.",
+        "");
   }
 
   public Key<T> required() {
@@ -75,7 +96,8 @@ public record Key<T>(
   private Key<T> with(Trait trait) {
     Set<Trait> all = EnumSet.of(trait);
     all.addAll(traits);
-    return new Key<>(path, type, aliases, defaultValue, Set.copyOf(all));
+    return new Key<>(
+        path, type, aliases, defaultValue, Set.copyOf(all), description, defaultDescription);
   }
 
   public boolean is(Trait trait) {

@@ -9,12 +9,23 @@ import org.jspecify.annotations.Nullable;
 /// The reloadable keys `cert_file`, `key_file` and `key_password` of a table such as `api.tls`.
 public record KeyPairKeys(
     String table, Key<Path> certFile, Key<Path> keyFile, Key<String> password) {
-  public static KeyPairKeys of(String table) {
+  /// @param certificate the [description][Key#describe] of `cert_file`
+  public static KeyPairKeys of(String table, String certificate) {
+    String required = "required in `[" + table + "]`";
     return new KeyPairKeys(
         table,
-        Key.of(table + ".cert_file", Types.PATH).reloadable(),
-        Key.of(table + ".key_file", Types.PATH).reloadable(),
-        Key.of(table + ".key_password", Types.TEXT).secret().reloadable());
+        Key.of(table + ".cert_file", Types.PATH)
+            .reloadable()
+            .describeDefault(required)
+            .describe(certificate),
+        Key.of(table + ".key_file", Types.PATH)
+            .reloadable()
+            .describeDefault(required)
+            .describe("The private key of `cert_file`."),
+        Key.of(table + ".key_password", Types.TEXT)
+            .secret()
+            .reloadable()
+            .describe("Password of an encrypted key."));
   }
 
   /// Returns `others` and these keys.

@@ -25,27 +25,64 @@ public final class ConsulSection implements ComponentType<ConsulConfig> {
   private static final Key<String> ADDRESS =
       Key.of("consul.client.address", ConsulSection::address)
           .reloadable()
-          .orElse(ConsulConfig.ADDRESS);
-  private static final Key<Path> CA_FILE = file("consul.client.tls.ca_file");
-  private static final Key<Path> CERT_FILE = file("consul.client.tls.cert_file");
-  private static final Key<Path> KEY_FILE = file("consul.client.tls.key_file");
-  private static final Key<String> KEY_PASSWORD = text("consul.client.tls.key_password").secret();
-  private static final Key<String> SERVER_NAME = text("consul.client.tls.server_name");
+          .orElse(ConsulConfig.ADDRESS)
+          .describe("The agent's API: `HOST:PORT` or `unix:///PATH`.");
+  private static final Key<Path> CA_FILE =
+      file("consul.client.tls.ca_file")
+          .describeDefault("the JVM's trust store")
+          .describe("CA of the agent's certificate, PEM or DER, or a directory of such files.");
+  private static final Key<Path> CERT_FILE =
+      file("consul.client.tls.cert_file")
+          .describe("Client certificate, if the agent requires one.");
+  private static final Key<Path> KEY_FILE =
+      file("consul.client.tls.key_file").describe("The private key of `cert_file`.");
+  private static final Key<String> KEY_PASSWORD =
+      text("consul.client.tls.key_password").secret().describe("Password of an encrypted key.");
+  private static final Key<String> SERVER_NAME =
+      text("consul.client.tls.server_name")
+          .describeDefault("the host of the address")
+          .describe("The name that this certificate must have.");
   private static final Key<Boolean> INSECURE =
-      Key.of("consul.client.tls.insecure", Types.FLAG).orElse(false).reloadable();
-  private static final Key<String> BASIC_AUTH = text("consul.client.basic_auth").secret();
-  private static final Key<String> TOKEN = text("consul.client.token").secret();
-  private static final Key<String> NAMESPACE = text("consul.client.namespace");
-  private static final Key<String> PARTITION = text("consul.client.partition");
-  private static final Key<String> DATACENTER = text("consul.client.datacenter");
-  private static final Key<String> NODE = text("consul.node");
-  private static final Key<List<String>> SERVICES = texts("consul.services");
-  private static final Key<List<String>> TAGS = texts("consul.tags");
+      Key.of("consul.client.tls.insecure", Types.FLAG)
+          .orElse(false)
+          .reloadable()
+          .describe("Accept any certificate.");
+  private static final Key<String> BASIC_AUTH =
+      text("consul.client.basic_auth")
+          .secret()
+          .describe("`USER:PASSWORD` for a proxy in front of the agent.");
+  private static final Key<String> TOKEN =
+      text("consul.client.token").secret().describe("ACL token.");
+  private static final Key<String> NAMESPACE =
+      text("consul.client.namespace")
+          .describeDefault("the token's")
+          .describe("Namespace (Consul Enterprise).");
+  private static final Key<String> PARTITION =
+      text("consul.client.partition")
+          .describeDefault("the agent's")
+          .describe("Partition (Consul Enterprise).");
+  private static final Key<String> DATACENTER =
+      text("consul.client.datacenter").describeDefault("the agent's").describe("Datacenter.");
+  private static final Key<String> NODE =
+      text("consul.node").describeDefault("the host name").describe("Value of the `node` column.");
+  private static final Key<List<String>> SERVICES =
+      texts("consul.services")
+          .describeDefault("all")
+          .describe("Mirror only services with these names.");
+  private static final Key<List<String>> TAGS =
+      texts("consul.tags")
+          .describeDefault("all")
+          .describe("Mirror only services with one of these tags.");
 
   private static final Key<ConsulConfig.Migration> MIGRATION =
       Key.of("consul.migration", Types.choice(ConsulConfig.Migration.class))
           .orElse(ConsulConfig.Migration.NONE)
-          .reloadable();
+          .reloadable()
+          .describe(
+              "The host's part in a [move from Consul](../design/consul-migration.md):"
+                  + " `mirror`; `publish`, which also publishes moved hosts in Consul; or `moved`,"
+                  + " which does neither. A node that starts with any of these values creates the"
+                  + " mirror's tables, so do not define them in schema files.");
 
   /// The mirror's tables, and what `verdigris consul import` has copied.
   private static final String MIGRATION_TABLES =

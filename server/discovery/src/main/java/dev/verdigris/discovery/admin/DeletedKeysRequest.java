@@ -8,7 +8,16 @@ import java.time.Instant;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Lists, recovers or erases deleted keys. The node replies with a [Reply] for each.
+/// Request `{"Kv":{"Deleted":{"key":K,"recurse":true}}}`, `{"Kv":{"Recover":{…}}}`: Lists or
+/// [recovers deleted keys](../guides/kv.md#recover-deleted-keys), and sends
+/// `{key, deleted_at, at_limit}` for each. `at_limit` is true if the size limit may have removed
+/// other keys of that deletion. Optional: `since`, in Unix milliseconds.
+///
+/// Request `{"Kv":{"Erase":{"key":K,"recurse":false}}}`:
+/// [Erases the value of a deleted key](../guides/kv.md#erase-a-leaked-secret) on all nodes. Sends
+/// the same reply if this node had the value.
+///
+/// See [Reply].
 ///
 /// @param since only keys that were deleted at or after this time are selected
 public record DeletedKeysRequest(

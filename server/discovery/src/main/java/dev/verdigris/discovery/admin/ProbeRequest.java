@@ -18,7 +18,12 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Asks a node to run checks once, without registering them. The reply is one [Result] for each ID.
+/// Request `{"Service":{"Probe":{"ids":["c"],"paths":[],"definitions":[]}}}`: Runs these checks
+/// once without registering them, and returns one `{id, status, output}` for each within 2 minutes.
+/// They are defined in the files and directories of `paths` or, except for scripts, in
+/// `definitions`.
+///
+/// See [Result].
 ///
 /// @param ids the checks to run
 /// @param paths the files and directories that define them. Only those can define a script

@@ -7,11 +7,16 @@ import org.jspecify.annotations.Nullable;
 
 /// An admin request in the group `Service`.
 public sealed interface ServiceRequest extends AdminRequest {
-  /// Registers the services and checks in a definition file, all or none.
+  /// Request `{"Service":{"Register":DOCUMENT}}`: Registers everything in a
+  /// [definition file](discovery.md#service-definitions), or nothing. Removes the checks that an
+  /// instance no longer lists.
   ///
   /// @param document the parsed content of the file
   record Register(Object document) implements ServiceRequest {}
 
+  /// Request `{"Service":{"Deregister":{"node":"","id":"web"}}}`: Removes an instance. An empty
+  /// `node` is this node. With `"if_exists":true`, an unknown instance is no error.
+  ///
   /// @param node empty for the node that receives the request
   /// @param ifExists whether an unknown instance is no error
   record Deregister(String node, String id, boolean ifExists) implements ServiceRequest {
@@ -20,24 +25,36 @@ public sealed interface ServiceRequest extends AdminRequest {
     }
   }
 
-  /// Removes a failed or external node.
+  /// Request `{"Service":{"RemoveNode":{"node":"b"}}}`: Deletes the rows of a failed or external
+  /// node.
   record RemoveNode(String node) implements ServiceRequest {}
 
+  /// Request `{"Service":{"Maintenance":{"id":"web","enable":true,"reason":""}}}`: Starts or ends a
+  /// maintenance. An empty `id` is the whole node.
+  ///
   /// @param id empty for the whole node
   record Maintenance(String id, boolean enable, String reason) implements ServiceRequest {}
 
+  /// Request `{"Service":{"List":{"service":"","node":""}}}`: One
+  /// `{service, id, node, datacenter, address, port, tags, meta, status, unsupervised, checks}` for
+  /// each matching instance.
+  ///
   /// @param service empty for all services
   /// @param node empty for all nodes
   record ListInstances(String service, String node) implements ServiceRequest {}
 
-  /// Asks why this node does or does not return each instance of a service.
+  /// Request `{"Service":{"Explain":{"service":"web"}}}`: One
+  /// [explanation](http.md#post-v1discoveryexplain) for each instance.
   record Explain(String service) implements ServiceRequest {}
 
-  /// Asks for the definitions that clients have registered with this node, which may contain secrets.
-  /// The node replies with a [RegistrationReply] for each.
+  /// Request `{"Service":{"Export":{}}}`: One `{service}` or `{check}` for each definition that a
+  /// client has registered with this node. A check may contain secrets.
+  ///
+  /// See [RegistrationReply].
   record Export() implements ServiceRequest {}
 
-  /// Takes this node's instances out of service, and stops it.
+  /// Request `{"Service":{"Leave":{}}}`: Withdraws this node's instances from all answers, and
+  /// shuts it down.
   record Leave() implements ServiceRequest {}
 
   @Override

@@ -22,30 +22,60 @@ public final class ConsulApiSection implements FrontEndType<ConsulApiConfig> {
   private static final Key<List<InetSocketAddress>> ADDR =
       Key.of("discovery.consul_api_addr", Types.listOf(Types.ADDRESS))
           .orElse(List.of(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 8500)))
-          .reloadable();
+          .reloadable()
+          .describe(
+              "Address, or list of addresses, of the [Consul API](consul-api.md). `[]` turns it"
+                  + " off.");
   private static final Key<List<InetSocketAddress>> ADMIN_ADDR =
       Key.of("discovery.consul_api_admin_addr", Types.listOf(Types.ADDRESS))
           .orElse(List.of())
-          .reloadable();
+          .reloadable()
+          .describe("Further loopback addresses of that API, which require an admin's token.");
   private static final Key<AnonymousAccess> ANONYMOUS =
       Key.of("discovery.consul_api_anonymous", Types.choice(AnonymousAccess.class))
           .orElse(AnonymousAccess.AUTO)
-          .reloadable();
+          .reloadable()
+          .describe(
+              "What a request [without a token](consul-api.md#access) may do: `none`, `read`,"
+                  + " `write` or `auto`.");
   private static final Key<String> DEFAULT_TOKEN =
-      Key.of("discovery.consul_api_default_token", Types.TEXT).secret().reloadable();
+      Key.of("discovery.consul_api_default_token", Types.TEXT)
+          .secret()
+          .reloadable()
+          .describe("The token for [requests without one](consul-api.md#access).");
   private static final Key<Long> WATCHERS_MAX =
-      Key.of("discovery.consul_api_max_watchers", Types.number(1, 1_000_000)).orElse(16_384L);
+      Key.of("discovery.consul_api_max_watchers", Types.number(1, 1_000_000))
+          .orElse(16_384L)
+          .describe(
+              "The most blocking queries that may wait. The limit on connections is 1,024"
+                  + " higher.");
 
   static final String TLS = "discovery.consul_api_tls";
-  private static final Key<List<InetSocketAddress>> TLS_ADDR = addressKeyOf(TLS);
-  private static final KeyPairKeys KEY_PAIR = KeyPairKeys.of(TLS);
+  private static final Key<List<InetSocketAddress>> TLS_ADDR =
+      addressKeyOf(TLS)
+          .describe(
+              "With `[discovery.consul_api_tls]`, the addresses that serve the Consul API [with"
+                  + " TLS](consul-api.md#tls).");
+  private static final KeyPairKeys KEY_PAIR =
+      KeyPairKeys.of(TLS, "Server certificate or chain, PEM or DER.");
 
   /// This is a table of its own, so that a release that cannot check clients leaves the port closed.
   static final String MTLS = "discovery.consul_api_mtls";
 
-  private static final Key<List<InetSocketAddress>> MTLS_ADDR = addressKeyOf(MTLS);
-  private static final KeyPairKeys MTLS_KEY_PAIR = KeyPairKeys.of(MTLS);
-  private static final Key<Path> CLIENT_CA = Key.of(MTLS + ".ca_file", Types.PATH).reloadable();
+  private static final Key<List<InetSocketAddress>> MTLS_ADDR =
+      addressKeyOf(MTLS)
+          .describe(
+              "With `[discovery.consul_api_mtls]`, the addresses that serve the Consul API"
+                  + " [with TLS and client certificates](consul-api.md#tls). Excludes"
+                  + " `consul_api_tls`.");
+  private static final KeyPairKeys MTLS_KEY_PAIR =
+      KeyPairKeys.of(MTLS, "Server certificate or chain, PEM or DER.");
+  private static final Key<Path> CLIENT_CA =
+      Key.of(MTLS + ".ca_file", Types.PATH)
+          .reloadable()
+          .describeDefault("required with `consul_api_mtls`")
+          .describe(
+              "The CAs of the clients. A directory of files is also accepted, but not watched.");
 
   private static Key<List<InetSocketAddress>> addressKeyOf(String table) {
     return Key.of(table + ".addr", Types.listOf(Types.ADDRESS))

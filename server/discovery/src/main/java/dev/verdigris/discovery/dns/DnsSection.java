@@ -40,37 +40,83 @@ public final class DnsSection implements FrontEndType<DnsConfig> {
   private static final Key<List<InetSocketAddress>> ADDR =
       Key.of("discovery.dns_addr", Types.listOf(Types.ADDRESS))
           .orElse(List.of(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 8600)))
-          .reloadable();
+          .reloadable()
+          .describe("Address, or list of addresses, for UDP and TCP. `[]` turns DNS off.");
   private static final Key<String> DOMAIN =
-      Key.of("discovery.dns_domain", DnsSection::domain).orElse("consul").reloadable();
+      Key.of("discovery.dns_domain", DnsSection::domain)
+          .orElse("consul")
+          .reloadable()
+          .describe("The domain of services and nodes.");
   private static final Key<Long> TTL =
-      Key.of("discovery.dns_ttl_secs", TTL_SECONDS).orElse(0L).reloadable();
+      Key.of("discovery.dns_ttl_secs", TTL_SECONDS)
+          .orElse(0L)
+          .reloadable()
+          .describe("TTL of their records, up to 86,400.");
   private static final Key<Boolean> ONLY_PASSING =
-      Key.of("discovery.dns_only_passing", Types.FLAG).orElse(false).reloadable();
+      Key.of("discovery.dns_only_passing", Types.FLAG)
+          .orElse(false)
+          .reloadable()
+          .describe("Leave out instances with a warning.");
   private static final Key<Boolean> NEAREST_FIRST =
-      Key.of("discovery.dns_nearest_first", Types.FLAG).orElse(true).reloadable();
+      Key.of("discovery.dns_nearest_first", Types.FLAG)
+          .orElse(true)
+          .reloadable()
+          .describe("[Order](dns.md#order) records by round-trip time.");
   private static final Key<Long> UDP_BYTES_MAX =
-      Key.of("discovery.dns_udp_max_bytes", Types.number(512, UDP_BYTES_LIMIT)).reloadable();
+      Key.of("discovery.dns_udp_max_bytes", Types.number(512, UDP_BYTES_LIMIT))
+          .reloadable()
+          .describeDefault("`8192` on loopback, else `1232`")
+          .describe("Largest UDP response, from 512 to 8,192.");
   private static final Key<List<InetSocketAddress>> RECURSORS =
       Key.of("discovery.dns_recursors", Types.listOf(DnsSection::recursor))
           .orElse(List.of())
-          .reloadable();
+          .reloadable()
+          .describe(
+              "DNS servers that resolve the [host names of instances](dns.md#host-names), as"
+                  + " `IP` or `IP:PORT`.");
   private static final Key<Boolean> FORWARD =
-      Key.of("discovery.dns_forward", Types.FLAG).orElse(false).reloadable();
+      Key.of("discovery.dns_forward", Types.FLAG)
+          .orElse(false)
+          .reloadable()
+          .describe(
+              "Forward [other domains](dns.md#other-domains) to those servers, for clients on"
+                  + " loopback.");
   private static final Key<List<Network>> FORWARD_NETWORKS =
       Key.of("discovery.dns_forward_networks", Types.listOf(DnsSection::network))
           .orElse(List.of())
-          .reloadable();
+          .reloadable()
+          .describe("Further clients for which to forward, in CIDR notation. `/0` is rejected.");
   private static final Key<String> ZONE_NAME =
-      Key.of(ZONES + ".*.name", DnsSection::domain).required().reloadable();
+      Key.of(ZONES + ".*.name", DnsSection::domain)
+          .required()
+          .reloadable()
+          .describe(
+              "The domain of a [SQL zone](dns.md#sql-zones). Add one `[[discovery.dns_zones]]`"
+                  + " for each.");
   private static final Key<String> ZONE_QUERY =
-      Key.of(ZONES + ".*.query", Types.TEXT).required().reloadable();
+      Key.of(ZONES + ".*.query", Types.TEXT)
+          .required()
+          .reloadable()
+          .describe("The `SELECT` that returns its records.");
   private static final Key<Long> ZONE_TTL =
-      Key.of(ZONES + ".*.ttl_secs", TTL_SECONDS).orElse(0L).reloadable();
+      Key.of(ZONES + ".*.ttl_secs", TTL_SECONDS)
+          .orElse(0L)
+          .reloadable()
+          .describe("TTL of its records.");
   private static final Key<Boolean> ZONE_ONLY_ROUTABLE =
-      Key.of(ZONES + ".*.only_routable", Types.FLAG).orElse(true).reloadable();
+      Key.of(ZONES + ".*.only_routable", Types.FLAG)
+          .orElse(true)
+          .reloadable()
+          .describe(
+              "Leave out the records of [hosts that are not"
+                  + " routable](dns.md#records-of-failed-hosts).");
   private static final Key<Boolean> ZONE_ONLY_KNOWN_HOSTS =
-      Key.of(ZONES + ".*.only_known_hosts", Types.FLAG).orElse(false).reloadable();
+      Key.of(ZONES + ".*.only_known_hosts", Types.FLAG)
+          .orElse(false)
+          .reloadable()
+          .describe(
+              "With `only_routable`, also leave out the records of hosts that this node does"
+                  + " not know.");
 
   private static InetSocketAddress recursor(Setting setting) throws InvalidValueException {
     InetAddress ip = NetUtil.createInetAddressFromIpAddressString(Types.TEXT.read(setting));

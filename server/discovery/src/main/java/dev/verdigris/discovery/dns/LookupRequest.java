@@ -5,7 +5,8 @@ import dev.verdigris.admin.JsonFields;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Asks a node for its response to a DNS query about the catalog, even if it serves no DNS address.
+/// Request `{"Service":{"Lookup":{"message":"BASE64"}}}`: The response to a DNS query about the
+/// catalog, in Base64, even if the node serves no DNS address.
 ///
 /// @param message the query in Base64. The reply is the response in the same form
 public record LookupRequest(String message) implements AdminRequest {

@@ -8,7 +8,9 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The admin request for one page of the service history.
+/// Request `{"Service":{"History":{"service":"web"}}}`: One
+/// [page of the history](http.md#post-v1discoveryhistory). The fields are the parameters of that
+/// route.
 public record HistoryRequest(HistoryQuery query) implements AdminRequest {
   @Override
   public Object toJson() {

@@ -13,9 +13,16 @@ import java.util.List;
 public final class HistorySection implements FrontEndType<HistoryConfig> {
   private static final Key<Duration> RETENTION =
       Key.of("discovery.keep_history_for", Types.seconds(0, Duration.ofDays(365).toSeconds()))
-          .orElse(Duration.ofDays(7));
+          .orElse(Duration.ofDays(7))
+          .describe(
+              "Seconds for which this node keeps its [service"
+                  + " history](../operations/history.md). 0 turns the history off.");
   private static final Key<Long> SIZE_MIB =
-      Key.of("discovery.history_size_mib", Types.number(1, 1024)).orElse(32L);
+      Key.of("discovery.history_size_mib", Types.number(1, 1024))
+          .orElse(32L)
+          .describe(
+              "The size at which the oldest entries of that history are deleted, from 1 to"
+                  + " 1,024.");
 
   @Override
   public Class<HistoryConfig> type() {

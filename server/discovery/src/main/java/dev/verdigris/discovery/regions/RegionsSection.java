@@ -21,20 +21,36 @@ public final class RegionsSection implements FrontEndType<RegionsConfig> {
   private static final Key<List<String>> SERVICES =
       Key.of("discovery.export_services", Types.listOf(RegionsSection::pattern))
           .orElse(List.of("*"))
-          .reloadable();
+          .reloadable()
+          .describe(
+              "The services that a gateway [exports to other regions](discovery.md#regions). A"
+                  + " final `*` matches any suffix. Use the same value on all gateways of a"
+                  + " region.");
   private static final Key<Long> EXPORTED_MAX =
       Key.of("discovery.export_instances", Types.number(1, Summary.INSTANCES_MAX))
           .orElse(5L)
-          .reloadable();
+          .reloadable()
+          .describe(
+              "The most instances in the summary of a service, up to 32. Use the same value on"
+                  + " all gateways of a region.");
 
   private static final Key<Duration> LAST_KNOWN_MAX =
       Key.of("discovery.keep_silent_region_for", Types.seconds(0, Duration.ofDays(365).toSeconds()))
           .orElse(RegionsConfig.LAST_KNOWN_DEFAULT)
-          .reloadable();
+          .reloadable()
+          .describe(
+              "Seconds for which the instances of a [silent"
+                  + " region](discovery.md#silent-regions) remain a last resort.");
   private static final Key<String> WAN_ADDRESS =
-      Key.of("discovery.advertise_addr_wan", RegionsSection::host).reloadable();
+      Key.of("discovery.advertise_addr_wan", RegionsSection::host)
+          .reloadable()
+          .describeDefault("`advertise_addr`")
+          .describe("This node's [address for other regions](discovery.md#wan-addresses).");
   private static final Key<Boolean> TRANSLATES_WAN =
-      Key.of("discovery.translate_wan_addrs", Types.FLAG).orElse(false).reloadable();
+      Key.of("discovery.translate_wan_addrs", Types.FLAG)
+          .orElse(false)
+          .reloadable()
+          .describe("Return the WAN addresses of instances in other regions.");
 
   private static String host(Setting setting) throws InvalidValueException {
     String text = Types.TEXT.read(setting);

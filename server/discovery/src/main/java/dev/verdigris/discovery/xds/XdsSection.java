@@ -16,17 +16,35 @@ import java.util.List;
 public final class XdsSection implements FrontEndType<XdsConfig> {
   private static final String TLS = "discovery.xds_tls";
 
-  private static final Key<InetSocketAddress> ADDR = Key.of("discovery.xds_addr", Types.ADDRESS);
+  private static final Key<InetSocketAddress> ADDR =
+      Key.of("discovery.xds_addr", Types.ADDRESS)
+          .describe("Address of the xDS server, which is off without it.");
   private static final Key<Boolean> ONLY_PASSING =
-      Key.of("discovery.xds_only_passing", Types.FLAG).orElse(false).reloadable();
+      Key.of("discovery.xds_only_passing", Types.FLAG)
+          .orElse(false)
+          .reloadable()
+          .describe("Leave out instances with a warning.");
   private static final Key<Boolean> NEAREST_FIRST =
-      Key.of("discovery.xds_nearest_first", Types.FLAG).orElse(true).reloadable();
+      Key.of("discovery.xds_nearest_first", Types.FLAG)
+          .orElse(true)
+          .reloadable()
+          .describe("Use farther instances only if there is no nearer one.");
   private static final Key<Boolean> ALLOW_ANONYMOUS =
-      Key.of("discovery.xds_allow_anonymous", Types.FLAG).orElse(false).reloadable();
-  private static final KeyPairKeys KEY_PAIR = KeyPairKeys.of(TLS);
-  private static final Key<Path> CA_FILE = Key.of(TLS + ".ca_file", Types.PATH).reloadable();
+      Key.of("discovery.xds_allow_anonymous", Types.FLAG)
+          .orElse(false)
+          .reloadable()
+          .describe("Allow an address outside loopback without client certificates.");
+  private static final KeyPairKeys KEY_PAIR =
+      KeyPairKeys.of(TLS, "Server certificate or chain, PEM or DER.");
+  private static final Key<Path> CA_FILE =
+      Key.of(TLS + ".ca_file", Types.PATH)
+          .reloadable()
+          .describe("Require a client certificate that this CA has signed.");
   private static final Key<List<Path>> CRL_FILE =
-      Key.of(TLS + ".crl_file", Types.listOf(Types.PATH)).orElse(List.of()).reloadable();
+      Key.of(TLS + ".crl_file", Types.listOf(Types.PATH))
+          .orElse(List.of())
+          .reloadable()
+          .describe("One or more revocation lists. Requires `ca_file`.");
 
   @Override
   public Class<XdsConfig> type() {

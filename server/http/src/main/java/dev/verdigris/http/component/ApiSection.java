@@ -22,14 +22,32 @@ import java.util.regex.Pattern;
 /// `[api]`: the HTTP API.
 public final class ApiSection implements ComponentType<ApiSettings> {
   private static final Key<List<InetSocketAddress>> BIND_ADDR =
-      Key.of("api.bind_addr", Types.someOf(Types.ADDRESS)).withAliases("api.addr").required();
+      Key.of("api.bind_addr", Types.someOf(Types.ADDRESS))
+          .withAliases("api.addr")
+          .required()
+          .describe("Address, or list of addresses, of the HTTP API.");
   private static final Key<String> ENDPOINT_NAME =
-      Key.of("api.endpoint_name", Types.TEXT).reloadable();
+      Key.of("api.endpoint_name", Types.TEXT)
+          .reloadable()
+          .describe("Reject requests whose `x-corrosion-requested-endpoint-name` header differs.");
 
   private static final Key<List<String>> CORS_ORIGINS =
-      Key.of("api.cors_origins", Types.listOf(ApiSection::origin)).orElse(List.of()).reloadable();
-  private static final KeyPairKeys TLS = KeyPairKeys.of("api.tls");
-  private static final Key<Path> CA_FILE = Key.of("api.tls.ca_file", Types.PATH).reloadable();
+      Key.of("api.cors_origins", Types.listOf(ApiSection::origin))
+          .orElse(List.of())
+          .reloadable()
+          .describe(
+              "Origins of the [web pages](../operations/access.md#allow-web-pages) that may use"
+                  + " the API, such as `https://app.example`.");
+  private static final KeyPairKeys TLS =
+      KeyPairKeys.of(
+          "api.tls",
+          "Certificate chain of the API, which then accepts only"
+              + " [TLS](../operations/access.md#enable-tls).");
+  private static final Key<Path> CA_FILE =
+      Key.of("api.tls.ca_file", Types.PATH)
+          .reloadable()
+          .describeDefault("the JVM's CAs")
+          .describe("CA with which `verdigris` commands verify the certificate.");
 
   private static final Pattern ORIGIN =
       Pattern.compile("[a-z][a-z0-9+.-]*://([a-z0-9._-]+|\\[[0-9a-f:]+])(:\\d{1,5})?");

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The `[telemetry]` configuration section: Prometheus metrics and OpenTelemetry traces.
 public final class TelemetrySection implements ComponentType<Telemetry> {
-  /// The admin request for the metrics, in the text format of Prometheus.
+  /// Request `{"Telemetry":"Metrics"}`: The [metrics](metrics.md) as text, if they are enabled.
   public static final AdminRequest METRICS = AdminRequest.named("Telemetry", "Metrics");
 
   private enum Source {
@@ -30,12 +30,21 @@ public final class TelemetrySection implements ComponentType<Telemetry> {
   private static final Key<InetSocketAddress> BIND_ADDR =
       Key.of("telemetry.prometheus.bind_addr", Types.ADDRESS)
           .withAliases("telemetry.prometheus.addr")
-          .reloadable();
-  static final KeyPairKeys TLS = KeyPairKeys.of(PROMETHEUS + ".tls");
+          .reloadable()
+          .describe("Address of the unauthenticated [metrics](metrics.md) endpoint.");
+  static final KeyPairKeys TLS =
+      KeyPairKeys.of(
+          PROMETHEUS + ".tls",
+          "Certificate chain of that endpoint, which then accepts only TLS. The node"
+              + " reloads it when it changes.");
   private static final Key<Source> OPEN_TELEMETRY =
-      Key.of("telemetry.open-telemetry", Types.choice(Source.class)).reloadable();
+      Key.of("telemetry.open-telemetry", Types.choice(Source.class))
+          .reloadable()
+          .describe("`\"from-env\"` configures tracing from `OTEL_*` variables.");
   private static final Key<URI> ENDPOINT =
-      Key.of("telemetry.open-telemetry.exporter.endpoint", TelemetrySection::url).reloadable();
+      Key.of("telemetry.open-telemetry.exporter.endpoint", TelemetrySection::url)
+          .reloadable()
+          .describe("URL of an OTLP/HTTP collector for [traces](../operations/traces.md).");
 
   /// The standard collector ports for OTLP over gRPC, which Corrosion uses, and over HTTP.
   private static final int GRPC_PORT = 4_317;

@@ -26,28 +26,59 @@ public final class PostgresSection implements ComponentType<PostgresConfig> {
   private static final Key<InetSocketAddress> BIND_ADDR =
       Key.of(TABLE + ".*.bind_addr", Types.ADDRESS)
           .withAliases(TABLE + ".bind_addr", TABLE + ".*.addr", TABLE + ".addr")
-          .required();
-  private static final Key<Boolean> READONLY = key("readonly", Types.FLAG).orElse(false);
-  private static final Key<Boolean> TRUST = key("trust", Types.FLAG).orElse(false);
+          .required()
+          .describe("The listener's address.");
+  private static final Key<Boolean> READONLY =
+      key("readonly", Types.FLAG).orElse(false).describe("Reject writes from all roles.");
+  private static final Key<Boolean> TRUST =
+      key("trust", Types.FLAG)
+          .orElse(false)
+          .describe("Require no credentials. Allowed only on loopback.");
   private static final Key<List<String>> DATABASES =
-      key("databases", Types.someOf(Types.TEXT)).orElse(List.of(PostgresConfig.DATABASE));
+      key("databases", Types.someOf(Types.TEXT))
+          .orElse(List.of(PostgresConfig.DATABASE))
+          .describe("Accepted database names; `\"*\"` accepts any.");
   private static final Key<Long> CONNECTIONS_MAX =
-      key("connections_max", Types.number(1, 10_000)).orElse((long) PostgresConfig.CONNECTIONS_MAX);
+      key("connections_max", Types.number(1, 10_000))
+          .orElse((long) PostgresConfig.CONNECTIONS_MAX)
+          .describe("Connection limit, up to 10,000.");
   private static final Key<Duration> IDLE_TRANSACTION =
       key("idle_transaction_secs", Types.seconds(1, 86_400))
-          .orElse(PostgresConfig.IDLE_TRANSACTION);
+          .orElse(PostgresConfig.IDLE_TRANSACTION)
+          .describe(
+              "Idle time (at least 1) after which an open transaction is rolled back and its"
+                  + " connection closed.");
   private static final Key<Long> MESSAGE_MAX =
-      key("message_max_mb", Types.number(1, 1_024)).orElse((long) PostgresConfig.MESSAGE_MAX_MIB);
+      key("message_max_mb", Types.number(1, 1_024))
+          .orElse((long) PostgresConfig.MESSAGE_MAX_MIB)
+          .describe("Largest client message in MiB, up to 1,024.");
 
-  private static final Key<Dialect> DIALECT = key("dialect", Types.choice(Dialect.class));
-  private static final Key<Path> CERT_FILE = key("tls.cert_file", Types.PATH);
-  private static final Key<Path> KEY_FILE = key("tls.key_file", Types.PATH);
-  private static final Key<String> KEY_PASSWORD = key("tls.key_password", Types.TEXT).secret();
-  private static final Key<Path> CA_FILE = key("tls.ca_file", Types.PATH);
+  private static final Key<Dialect> DIALECT =
+      key("dialect", Types.choice(Dialect.class))
+          .describeDefault("`\"postgres\"` if `db.ddl` is `\"cluster\"`, otherwise `\"sqlite\"`")
+          .describe("The [SQL dialect](postgres.md#sql-dialect) in which sessions start.");
+  private static final Key<Path> CERT_FILE =
+      key("tls.cert_file", Types.PATH)
+          .describeDefault("required with `tls`")
+          .describe("Server certificate or chain, PEM or DER.");
+  private static final Key<Path> KEY_FILE =
+      key("tls.key_file", Types.PATH)
+          .describeDefault("required with `tls`")
+          .describe("The private key of `cert_file`.");
+  private static final Key<String> KEY_PASSWORD =
+      key("tls.key_password", Types.TEXT).secret().describe("Password of an encrypted key.");
+  private static final Key<Path> CA_FILE =
+      key("tls.ca_file", Types.PATH)
+          .describe(
+              "CA for [client certificates](../operations/access.md#use-client-certificates).");
   private static final Key<List<Path>> CRL_FILE =
-      key("tls.crl_file", Types.listOf(Types.PATH)).orElse(List.of());
+      key("tls.crl_file", Types.listOf(Types.PATH))
+          .orElse(List.of())
+          .describe("One or more revocation lists. Requires `ca_file`.");
   private static final Key<Boolean> VERIFY_CLIENT =
-      key("tls.verify_client", Types.FLAG).orElse(false);
+      key("tls.verify_client", Types.FLAG)
+          .orElse(false)
+          .describe("Require TLS and a client certificate.");
 
   /// Returns a key that is valid both in a single `[api.pg]` table and in a list of them.
   private static <T> Key<T> key(String name, Type<T> type) {

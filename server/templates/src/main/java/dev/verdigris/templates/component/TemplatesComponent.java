@@ -25,7 +25,10 @@ import org.jspecify.annotations.Nullable;
 
 /// Runs the configured templates, and reports their state.
 public final class TemplatesComponent implements Component<TemplatesConfig> {
-  /// The admin request for the state of all templates.
+  /// Request `{"Templates":"Status"}`: An array of
+  /// `{source, target, state, problem, retry_at, checked_at, written_at, written, bytes, queries}`.
+  /// [`state`](templates.md#states) is `starting`, `pending`, `current` or `failing`. `checked_at`
+  /// is when the template last became `current`, and `written` counts rewrites.
   public static final AdminRequest STATUS = AdminRequest.named("Templates", "Status");
 
   /// How long a template may fail before that is a problem of the node. A proxy often starts a few

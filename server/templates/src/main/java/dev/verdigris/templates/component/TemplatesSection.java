@@ -19,23 +19,40 @@ public final class TemplatesSection implements ComponentType<TemplatesConfig> {
   private static final String TABLE = "templates";
   private static final long DELAY_MILLIS_MAX = 3_600_000;
 
-  private static final Key<Path> SOURCE = key("source", Types.PATH).required();
-  private static final Key<Path> TARGET = key("target", Types.PATH).required();
+  private static final Key<Path> SOURCE =
+      key("source", Types.PATH).required().describe("The template.");
+  private static final Key<Path> TARGET =
+      key("target", Types.PATH)
+          .required()
+          .describe("The output file. Its directory is created if necessary.");
   private static final Key<List<String>> COMMAND =
-      key("command", Types.listOf(Types.TEXT)).orElse(List.of());
+      key("command", Types.listOf(Types.TEXT))
+          .orElse(List.of())
+          .describe("Program and arguments to run, without a shell, after the file changes.");
   private static final Key<List<String>> CHECK =
-      key("check", Types.listOf(Types.TEXT)).orElse(List.of());
+      key("check", Types.listOf(Types.TEXT))
+          .orElse(List.of())
+          .describe(
+              "Program and arguments that must [accept a new"
+                  + " file](../guides/templates.md#check-a-file-before-it-is-used).");
   private static final Key<Long> COMMAND_INTERVAL =
       key("command_interval_ms", Types.number(0, DELAY_MILLIS_MAX))
-          .orElse(TemplatesConfig.COMMAND_INTERVAL.toMillis());
+          .orElse(TemplatesConfig.COMMAND_INTERVAL.toMillis())
+          .describe(
+              "Minimum time from the end of the command to its next run. It does not delay the"
+                  + " file.");
   private static final Key<Duration> COMMAND_TIMEOUT =
-      key("command_timeout_secs", Types.seconds(1, 86_400)).orElse(TemplatesConfig.COMMAND_TIMEOUT);
+      key("command_timeout_secs", Types.seconds(1, 86_400))
+          .orElse(TemplatesConfig.COMMAND_TIMEOUT)
+          .describe("Timeout for the check and for the command, at least 1.");
   private static final Key<Long> DELAY_LEAST =
       key("delay_least_ms", Types.number(0, DELAY_MILLIS_MAX))
-          .orElse(TemplatesConfig.DELAY_LEAST.toMillis());
+          .orElse(TemplatesConfig.DELAY_LEAST.toMillis())
+          .describe("Quiet period before rendering.");
   private static final Key<Long> DELAY_MOST =
       key("delay_most_ms", Types.number(0, DELAY_MILLIS_MAX))
-          .orElse(TemplatesConfig.DELAY_MOST.toMillis());
+          .orElse(TemplatesConfig.DELAY_MOST.toMillis())
+          .describe("Longest delay under continuous changes; at least `delay_least_ms`.");
 
   private static <T> Key<T> key(String name, Type<T> type) {
     return Key.of(TABLE + ".*." + name, type).reloadable();
