@@ -175,6 +175,16 @@ browserTest("signing in needs a valid token, which lasts until signing out", asy
   await see(page, "Sign in to Verdigris");
 });
 
+browserTest("the header calls the configuration's single token the admin token", async (page) => {
+  await page.route("**/api/session", async (route) => {
+    const session = await (await route.fetch()).json();
+    await route.fulfill({ json: { ...session, user: "bearer-token" } });
+  });
+  await open(page, ams, "cluster");
+  assert.doesNotMatch(await page.getByRole("banner").innerHTML(), /bearer/);
+  await see(page.getByRole("banner"), "Admin token");
+});
+
 browserTest("the cluster view lists the members and charts their writes", async (page) => {
   await open(page, ams, "cluster");
   await seeAll(rows(region(page, "Members")), /^amsthis node/, /^fraAlive.*\d m?s$/, /^lon.*\d m?s$/);
@@ -245,7 +255,7 @@ browserTest("the cluster view handles 1,000 members", async (page) => {
   await see(table, "51–100 of 1,000");
   await press(table, "Alive");
   await see(table, /^1–50 of 996$/);
-  await press(table, "Suspect");
+  await press(table, "Suspected");
   await seeAll(rows(table), /^00000807.*1,200 versions 42 s ago/, /^00000407.*5 missing/, /^00000007.*In sync/);
   await page.getByLabel("Filter members").fill("10.0.1.151");
   await seeAll(rows(table), /^00000407/);
@@ -308,14 +318,14 @@ browserTest("the overview and the timeline handle the failure of 1,000 hosts", a
   await see(region(page, "Down and suspected hosts"), "1–50 of 1,000");
   await seeAll(
     region(page, "Recent changes").getByRole("listitem"),
-    /^GapFor 10 min/,
-    /^Left1,000 instances of fleet on 1,000 nodes/,
+    /^No recordFor 10 min/,
+    /^Left out1,000 instances of fleet on 1,000 nodes/,
   );
   await press(page, "999 more");
   await see(page, "on host-999: its agent is down");
   await follow(page, "fleet");
   await see(region(page, "Timeline"), "1–50 of 1,000");
-  await seeAll(region(page, "Timeline").getByRole("listitem").first(), /^fleet host-070 min out$/);
+  await seeAll(region(page, "Timeline").getByRole("listitem").first(), /^fleet host-070 min left out$/);
   await checkLayout(page, "timeline-1000");
 });
 
@@ -367,7 +377,7 @@ browserTest("an outage is shown beside the flapping that preceded it", async (pa
     route.fulfill({ json: { begins: now - 120_000, now, next: 0, entries } }),
   );
   await open(page, fra, "services/api");
-  await see(region(page, "Timeline"), "20 s out, flapped");
+  await see(region(page, "Timeline"), "20 s left out, flapping");
   await see(region(page, "Recent changes"), "In between: check api is critical: slow");
 });
 
@@ -757,11 +767,19 @@ browserTest("a failed node, its instances and the problems of this node are show
   await lon.kill();
   await seeAll(rows(page).first(), /^Left outweb-3.*The node is down/);
   await checkLayout(page, "services-node-down");
+  await see(page.getByRole("banner"), "1 host down");
+  await see(page.getByRole("banner"), "This node: Healthy");
+  await follow(page, "Overview");
+  await see(region(page, "Down and suspected hosts"), /ince \d{4}-/);
+  await see(region(page, "Recent changes"), "checkout-3");
+  const labels = await region(page, "Recent changes").locator(".badge").allTextContents();
+  assert.deepEqual(new Set(labels.filter((label) => /left|out/i.test(label))), new Set(["Left out"]));
+  await review(page, "outage");
   await follow(page, "Cluster");
   await seeAll(rows(region(page, "Members")).first(), /^lon-\S+Down.*ince \d{4}-/);
   writeFileSync(join(ams.directory, "services", "broken.json"), "{");
   await see(region(page, "Problems"), "broken.json");
-  await see(page.getByRole("banner"), "Degraded");
+  await see(page.getByRole("banner"), "This node: Degraded");
   await review(page, "cluster-problems");
   await follow(page, "Overview");
   await seeAll(rows(region(page, "Down and suspected hosts")), /^Downlon-.*ince \d{4}-/);

@@ -15,6 +15,15 @@ const POLL_PAUSE_MS = 2000;
 /** The node's limit. It lists the returned instances first. */
 const EXCEPTIONS_MAX = 2000;
 
+/** The one word for each state of an instance, in all views. */
+export const STATE_NAMES = {
+  returned: "Returned",
+  left_out: "Left out",
+  absent: "Removed",
+  flapping: "Flapping",
+  unknown: "No record",
+};
+
 const FALLBACKS = new Map([
   ["last_known", "Last known"],
   ["fail_open", "Fails open"],
@@ -68,12 +77,12 @@ export function severityOf({ status, returned, evidence }) {
 /** @param {Answer} answer */
 export function answerCell(answer) {
   const { status, returned, evidence, unsupervised } = answer;
-  if (!returned) return badge("critical", "Left out");
+  if (!returned) return badge("critical", STATE_NAMES.left_out);
   const fallback = fallbackName(evidence);
   if (fallback) return badge("warning", fallback);
   const remarks = [status !== "passing" && status, unsupervised && "unsupervised"].filter(Boolean);
   return [
-    badge(remarks.length > 0 ? "warning" : "good", "Returned"),
+    badge(remarks.length > 0 ? "warning" : "good", STATE_NAMES.returned),
     ...remarks.map((each) => div("small muted", each)),
   ];
 }

@@ -47,6 +47,7 @@ const UNREACHABLE_SHOWN_MAX = 5;
 const OVERVIEW_MEMBERS_MIN = 20;
 
 export const TONES = /** @type {const} */ ({ down: "critical", suspect: "warning", alive: "good" });
+export const STATES = { down: "Down", suspect: "Suspected", alive: "Alive" };
 const RANKS = { down: 0, suspect: 1, alive: 2 };
 
 /** @type {import("./chart.js").ChartSpec} */
@@ -96,7 +97,7 @@ const COLUMNS = [
   {
     name: "State",
     sortKey: (member) => RANKS[member.state],
-    cell: (member) => [badge(TONES[member.state], capitalize(member.state)), div("small muted", sinceText(member))],
+    cell: (member) => [badge(TONES[member.state], STATES[member.state]), div("small muted", sinceText(member))],
   },
   { name: "Release", sortKey: (member) => member.release ?? "", cell: (member) => member.release ?? unknown() },
   { name: "Address", sortKey: (member) => member.address, cell: (member) => span("mono", member.address) },
@@ -202,7 +203,7 @@ function stats(status, peers) {
     stat(
       "Members",
       `${count(alive)} alive`,
-      `${count(suspect)} suspect, ${count(down)} down`,
+      `${count(suspect)} suspected, ${count(down)} down`,
       suspect + down > 0 ? "warning" : "neutral",
     ),
     isBehind
@@ -265,9 +266,9 @@ function Members({ members }) {
         "State",
         [
           ["", "All"],
-          ["alive", "Alive"],
-          ["suspect", "Suspect"],
-          ["down", "Down"],
+          ["alive", STATES.alive],
+          ["suspect", STATES.suspect],
+          ["down", STATES.down],
         ],
         state,
         setState,
@@ -277,7 +278,7 @@ function Members({ members }) {
     members.length >= OVERVIEW_MEMBERS_MIN &&
       div(
         { class: "overview", "aria-hidden": true },
-        byName.map(({ name, state: own }) => span({ class: `marker ${TONES[own]}`, title: `${name}: ${own}` })),
+        byName.map(({ name, state: own }) => span({ class: `marker ${TONES[own]}`, title: `${name}: ${STATES[own]}` })),
       ),
     shown.length > 0
       ? list(COLUMNS, shown, (member) => member.actor_id, state + filter)

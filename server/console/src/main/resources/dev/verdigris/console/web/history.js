@@ -2,9 +2,9 @@
 
 import { h } from "preact";
 import { useState } from "preact/hooks";
-import { fallbackName } from "./answers.js";
+import { STATE_NAMES, fallbackName } from "./answers.js";
 import { a, button, div, icon, li, p, pre, span, ul } from "./dom.js";
-import { capitalize, count, dateTime, duration, plural } from "./format.js";
+import { count, dateTime, duration, plural } from "./format.js";
 import { href, usePolled } from "./hooks.js";
 import { badge, card, empty, pending, usePage } from "./widgets.js";
 
@@ -37,14 +37,15 @@ const POLL_PAUSE_MS = 3000;
 /** An event with more instances is one item. */
 const SEPARATE_MAX = 4;
 
-const TONES = /** @type {const} */ ({
-  entered: "good",
-  in: "good",
-  left: "critical",
-  out: "critical",
-  flapped: "warning",
-  removed: "neutral",
-  gap: "neutral",
+/** A change is labeled with the state that it leads to. */
+const LABELS = /** @type {const} */ ({
+  entered: ["good", "returned"],
+  in: ["good", "returned"],
+  left: ["critical", "left_out"],
+  out: ["critical", "left_out"],
+  flapped: ["warning", "flapping"],
+  removed: ["neutral", "absent"],
+  gap: ["neutral", "unknown"],
 });
 
 /**
@@ -112,7 +113,8 @@ function labelOf(entry) {
     const doubt = fallbackName(entry.evidence) ?? (entry.modified && "Modified");
     if (doubt) return badge("warning", doubt);
   }
-  return badge(TONES[entry.change], capitalize(entry.change));
+  const [tone, state] = LABELS[entry.change];
+  return badge(tone, STATE_NAMES[state]);
 }
 
 /** @param {{ changes: Change[] }} props */
@@ -138,7 +140,7 @@ function MassEvent({ changes }) {
 /** @param {Change} change */
 function describe({ service, id, node, reason, detail, between, since, after, count: changes }) {
   const summary =
-    changes > 1 && `${plural(changes, "change")} since ${dateTime(since)}, and then ${after.replace("_", " ")}: `;
+    changes > 1 && `${plural(changes, "change")} since ${dateTime(since)}, and then ${STATE_NAMES[after].toLowerCase()}: `;
   return div(
     "",
     a({ href: href("services", service) }, id === service ? id : `${service}/${id}`),

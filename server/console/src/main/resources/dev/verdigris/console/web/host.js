@@ -3,9 +3,9 @@
 import { h } from "preact";
 import { useMemo } from "preact/hooks";
 import { useCatalog } from "./catalog.js";
-import { TONES, sinceText, usePeers } from "./cluster.js";
+import { STATES, TONES, sinceText, usePeers } from "./cluster.js";
 import { div } from "./dom.js";
-import { capitalize, count, display, literal, parsePairs, plural } from "./format.js";
+import { count, display, literal, parsePairs, plural } from "./format.js";
 import { changesCard, useHistory } from "./history.js";
 import { releaseOf } from "./node-names.js";
 import { existingRows, useQuery } from "./rows.js";
@@ -44,7 +44,7 @@ export function HostView({ name, status }) {
         ? [
             stat(
               "State",
-              capitalize(state ?? "unknown"),
+              state ? STATES[state] : "Unknown",
               (peer && sinceText(peer)) || "As this node sees it",
               state && TONES[state],
             ),

@@ -7,6 +7,7 @@ import { ApiError, UNAUTHENTICATED_EVENT, call, isTokenRequired, token } from ".
 import { ClusterView } from "./cluster.js";
 import { DataView } from "./data.js";
 import { a, button, div, header, icon, img, main, nav, span } from "./dom.js";
+import { plural } from "./format.js";
 import { href, usePath, usePrefersDark } from "./hooks.js";
 import { HostView } from "./host.js";
 import { KeysView } from "./keys.js";
@@ -19,6 +20,9 @@ import { badge, chip, loading, notice } from "./widgets.js";
 /** @typedef {import("./api.js").Session} Session */
 
 const THEME_KEY = "verdigris.theme";
+
+/** The node's internal name for the user of `api.authorization.bearer-token`. */
+const ADMIN_TOKEN_USER = "bearer-token";
 
 const VIEWS = /** @type {const} */ ([
   ["overview", "Overview"],
@@ -84,7 +88,6 @@ function Console({ session, signOut }) {
     data: () => h(DataView, { path, session, draft, setDraft }),
     activity: () => h(ActivityView, { session }),
   }[view]();
-  const health = status.error ? badge("critical", "Disconnected") : status.data && badge(...healthOf(status.data));
   return div(
     "",
     button({ class: "skip", onClick: () => document.querySelector("main")?.focus() }, "Skip to content"),
@@ -99,14 +102,14 @@ function Console({ session, signOut }) {
       ),
       div(
         "toolbar",
-
-        span({ title: "The health of this node, not of the services" }, health),
+        status.error ? badge("critical", "Disconnected") : status.data && healthBadges(status.data),
         h(ThemeButton, {}),
         token.get() && [
-          span({ class: "user", title: session.user }, session.user),
-          chip(session.role),
+          session.user === ADMIN_TOKEN_USER
+            ? span("user", "Admin token")
+            : [span({ class: "user", title: session.user }, session.user), chip(session.role)],
           button(
-            { class: "plain", "aria-label": "Sign out", title: `Sign out ${session.user}`, onClick: signOut },
+            { class: "plain", "aria-label": "Sign out", title: "Sign out", onClick: signOut },
             icon("exit"),
           ),
         ],
@@ -123,6 +126,15 @@ function Console({ session, signOut }) {
       content,
     ),
   );
+}
+
+/** @param {import("./status.js").Status} status */
+function healthBadges(status) {
+  const [tone, health] = healthOf(status);
+  return [
+    badge(tone, `This node: ${health}`),
+    status.down > 0 && span("hosts-down", badge("critical", `${plural(status.down, "host")} down`)),
+  ];
 }
 
 /** Switches between the system's theme and the other one. */

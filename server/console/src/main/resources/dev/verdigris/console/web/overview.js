@@ -1,9 +1,9 @@
 // The first view of a node with service discovery: what needs attention.
 
 import { keyOf, useCatalog } from "./catalog.js";
-import { TONES, problems, sinceText, usePeers } from "./cluster.js";
+import { STATES, TONES, problems, sinceText, usePeers } from "./cluster.js";
 import { div, span } from "./dom.js";
-import { capitalize, count, plural } from "./format.js";
+import { count, plural } from "./format.js";
 import { changesCard, useHistory } from "./history.js";
 import { hostLink, useNodeNames } from "./node-names.js";
 import { INSTANCE_COLUMNS } from "./services.js";
@@ -12,7 +12,7 @@ import { badge, card, compareText, list, liveBadge, pageHeader, pending, stat } 
 
 /** @type {import("./widgets.js").Column<import("./cluster.js").Peer & { name?: string }>[]} */
 const HOST_COLUMNS = [
-  { name: "State", cell: ({ state }) => badge(TONES[state], capitalize(state)) },
+  { name: "State", cell: ({ state }) => badge(TONES[state], STATES[state]) },
   { name: "Node", cell: (each) => (each.name ? hostLink(each.name) : each.actor_id) },
   { name: "Address", cell: (each) => span("mono", each.address) },
   { name: "Last change", kind: "wide", cell: sinceText },

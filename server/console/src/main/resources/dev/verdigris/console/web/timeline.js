@@ -1,6 +1,7 @@
 // A bar for each instance of a service, which shows when this node returned it.
 
 import { useState } from "preact/hooks";
+import { STATE_NAMES } from "./answers.js";
 import { div, li, span, strong, ul } from "./dom.js";
 import { capitalize, dateTime, duration } from "./format.js";
 import { card, compareText, segmented, usePage } from "./widgets.js";
@@ -19,14 +20,7 @@ const PERIODS = [
   ["168", "Week"],
 ];
 
-const NAMES = {
-  returned: "Returned",
-  left_out: "Left out",
-  fallback: "Last known or fails open",
-  flapping: "Flapping",
-  unknown: "No record",
-  absent: "Absent",
-};
+const NAMES = { ...STATE_NAMES, fallback: "Last known or fails open" };
 
 /** @param {{ datacenter: string, node: string, id: string }} instance */
 const keyOf = ({ datacenter, node, id }) => JSON.stringify([id, node, datacenter]);
@@ -58,9 +52,9 @@ export function Timeline({ page: { entries, begins, now, next }, instances }) {
     const outMs = segments.reduce((sum, each) => sum + (each.kind === "left_out" ? each.to - each.from : 0), 0);
     const hasFlapped = segments.some((each) => each.kind === "flapping");
     const totals = [
-      outMs > 0 && `${duration(outMs)} out`,
-      hasFlapped && "flapped",
-      segments.some((each) => each.kind === "fallback") && "unconfirmed",
+      outMs > 0 && `${duration(outMs)} left out`,
+      hasFlapped && "flapping",
+      segments.some((each) => each.kind === "fallback") && NAMES.fallback.toLowerCase(),
     ];
     return li(
       { key },
