@@ -18,7 +18,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $value }} members of the cluster are down"
-          description: "`verdigris cluster membership-states` lists them. Start them, or run `verdigris node remove` for those that are gone for good."
+          description: "`verdigris members --problems` lists them. Start them, or run `verdigris node remove` for those that are gone for good."
 
       - alert: VerdigrisCorruptDatabase
         expr: verdigris_problem{code="corrupt_database"} == 1
@@ -60,7 +60,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.instance }} shares its actor ID with another node"
-          description: "A disk was cloned or restored. `verdigris health` shows the details."
+          description: "A disk was cloned or restored. `verdigris doctor` shows the details."
 
       - alert: VerdigrisParkedVersions
         expr: verdigris_problem{code="parked_versions"} == 1
@@ -78,7 +78,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} has not caught up since it started"
-          description: "Its data may be incomplete. `verdigris sync lag` shows the progress."
+          description: "Its data may be incomplete. `verdigris status` shows the progress."
 
       - alert: VerdigrisIsolated
         expr: verdigris_problem{code="isolated"} == 1
@@ -168,7 +168,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} has been missing changes for {{ $value | humanizeDuration }}"
-          description: "Its clients read stale data. `verdigris cluster lag` shows what is missing."
+          description: "Its clients read stale data. `verdigris status` shows how much is missing."
 
       - alert: VerdigrisReplicationSlow
         expr: histogram_quantile(0.99, sum by (instance, le) (rate(corro_agent_changes_commit_lag_seconds_bucket[5m]))) > 5

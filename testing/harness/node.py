@@ -4,12 +4,15 @@ import os
 import resource
 import signal
 import subprocess
+import sys
 from datetime import UTC, datetime
 from pathlib import Path
 from typing import Self
 
 from harness import launchers
 from harness.processes import COMMAND_TIMEOUT_SECONDS, Command, Process, environment
+
+ON_TERMINAL = [sys.executable, "-c", "import pty, sys; pty.spawn(sys.argv[1:])"]
 
 
 class Node:
@@ -64,6 +67,15 @@ class Node:
         result = self.try_run(*arguments)
         assert result.returncode != 0, f"{self.name}: {arguments} succeeded:\n{result.stdout}"
         return result.stdout + result.stderr
+
+    def on_terminal(self, *arguments: str | Path) -> str:
+        """Returns what a command prints on a pseudo-terminal, whether or not it succeeds."""
+        wrapper = self.wrapper
+        self.wrapper = [*wrapper, *ON_TERMINAL]
+        try:
+            return self.run(*arguments)
+        finally:
+            self.wrapper = wrapper
 
     def spawn(self, *arguments: str) -> subprocess.Popen[str]:
         """Starts a command whose standard output the caller reads."""

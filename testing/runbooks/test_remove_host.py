@@ -2,7 +2,6 @@
 
 import json
 import re
-import sys
 from functools import partial
 
 from harness.cluster import SERVICE, Cluster
@@ -24,15 +23,6 @@ def traces(host: Host, gone: Host) -> list[str]:
         "services": gone.name in host.column("SELECT node FROM discovery_services"),
     }
     return [report for report, mentions in found.items() if mentions]
-
-
-def on_terminal(host: Host, *arguments: str) -> str:
-    wrapper = host.wrapper
-    host.wrapper = [*wrapper, sys.executable, "-c", "import pty, sys; pty.spawn(sys.argv[1:])"]
-    try:
-        return host.run(*arguments)
-    finally:
-        host.wrapper = wrapper
 
 
 def has_stored_round_trips(host: Host) -> bool:
@@ -80,8 +70,8 @@ def test_one_command_on_any_node_removes_a_lost_host(cluster: Cluster) -> None:
     )
     assert (problem["name"], problem["addr"], problem["role"]) == ("lost", lost.address, "member")
     row = re.compile(r"\nlost +\S+ +(unsupervised|down) ")
-    await_true("its state", lambda: row.search(on_terminal(last, "node", "list")))
-    assert on_terminal(last, "node", "list", "--corrosion-compat").startswith("{")
+    await_true("its state", lambda: row.search(last.on_terminal("node", "list")))
+    assert last.on_terminal("node", "list", "--corrosion-compat").startswith("{")
     await_true("the removal", lambda: last.try_run("node", "remove", "lost").returncode == 0)
 
     for host in signer, last:

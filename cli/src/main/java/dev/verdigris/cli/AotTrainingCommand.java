@@ -7,6 +7,8 @@ import dev.verdigris.cli.agent.LibraryPreloader;
 import dev.verdigris.cli.agent.NodeLauncher;
 import dev.verdigris.cli.nodes.Polling;
 import dev.verdigris.cli.nodes.Ports;
+import dev.verdigris.cli.output.InfoLine;
+import dev.verdigris.cli.output.PrettyJson;
 import dev.verdigris.cli.service.ServiceManager;
 import dev.verdigris.cli.sql.Format;
 import dev.verdigris.cli.support.AdminOutput;
@@ -132,7 +134,9 @@ final class AotTrainingCommand extends CliCommand implements Runnable {
               out);
         }
         try (AdminClient admin = AdminClient.connect(config.admin().udsPath())) {
-          admin.ask(BasicCommand.STATS.encode(), new AdminOutput(out, out, false));
+          InfoLine lines = InfoLine.plain(out);
+          admin.ask(
+              BasicCommand.STATS.encode(), new AdminOutput(lines, lines, false, PrettyJson::of));
         }
         runCommands(agent, config.admin().udsPath(), out);
       }

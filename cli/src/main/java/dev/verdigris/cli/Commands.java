@@ -41,7 +41,6 @@ import dev.verdigris.cli.setup.JoinTokenCommand;
 import dev.verdigris.cli.setup.NodeCommand;
 import dev.verdigris.cli.sim.SimCommand;
 import dev.verdigris.cli.template.TemplateCommand;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -49,19 +48,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
-import picocli.CommandLine;
-import picocli.CommandLine.Help;
-import picocli.CommandLine.Model.UsageMessageSpec;
 
-/// The top-level commands, in the order in which the help lists them.
+/// The top-level commands, in the order in which `help --all` lists them.
 ///
 /// Picocli takes about 10 ms to inspect each command class, so only the commands that the arguments
 /// may refer to are registered.
 final class Commands {
   /// The commands for one task.
-  private record Group(String heading, List<Map.Entry<String, Class<?>>> commands) {}
+  record Group(String heading, List<Map.Entry<String, Class<?>>> commands) {}
 
-  private static final List<Group> GROUPS =
+  static final List<Group> GROUPS =
       List.of(
           new Group(
               "Try it",
@@ -96,16 +92,12 @@ final class Commands {
               List.of(
                   Map.entry("members", MembersCommand.class),
                   Map.entry("status", StatusCommand.class),
-                  Map.entry("health", HealthCommand.class),
                   Map.entry("doctor", DoctorCommand.class),
                   Map.entry("console", ConsoleCommand.class),
+                  Map.entry("health", HealthCommand.class),
                   Map.entry("cluster", ClusterCommand.class),
                   Map.entry("bridge", BridgeCommand.class),
-                  Map.entry("sync", SyncCommand.class),
-                  Map.entry("subs", SubsCommand.class),
-                  Map.entry("statements", StatementsCommand.class),
-                  Map.entry("actor", ActorCommand.class),
-                  Map.entry("log", LogCommand.class))),
+                  Map.entry("statements", StatementsCommand.class))),
           new Group(
               "Configure and stop a node",
               List.of(
@@ -125,6 +117,13 @@ final class Commands {
                   Map.entry("restore", RestoreCommand.class),
                   Map.entry("reseed", ReseedCommand.class),
                   Map.entry("db", DbCommand.class))),
+          new Group(
+              "Debug",
+              List.of(
+                  Map.entry("log", LogCommand.class),
+                  Map.entry("sync", SyncCommand.class),
+                  Map.entry("subs", SubsCommand.class),
+                  Map.entry("actor", ActorCommand.class))),
           new Group(
               "Get help",
               List.of(
@@ -159,33 +158,5 @@ final class Commands {
     Set<String> named =
         Arrays.stream(arguments).filter(ALL::containsKey).collect(Collectors.toSet());
     return named.isEmpty() || !Collections.disjoint(named, NEED_FULL_TREE) ? ALL.keySet() : named;
-  }
-
-  /// Makes the root's help list the commands by task, in front of the global options.
-  static void groupInHelp(CommandLine root) {
-    UsageMessageSpec usage = root.getCommandSpec().usageMessage();
-    var keys = new ArrayList<>(usage.sectionKeys());
-    keys.remove(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING);
-    keys.remove(UsageMessageSpec.SECTION_KEY_COMMAND_LIST);
-    keys.add(
-        keys.indexOf(UsageMessageSpec.SECTION_KEY_DESCRIPTION) + 1,
-        UsageMessageSpec.SECTION_KEY_COMMAND_LIST);
-    usage.sectionKeys(keys);
-    usage.sectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, Commands::render);
-  }
-
-  private static String render(Help root) {
-    var text = new StringBuilder();
-    Map<String, Help> visible = root.subcommands();
-    for (Group group : GROUPS) {
-      var listed = new LinkedHashMap<String, Help>();
-      for (Map.Entry<String, Class<?>> each : group.commands()) {
-        listed.compute(each.getKey(), (name, _) -> visible.get(name));
-      }
-      if (!listed.isEmpty()) {
-        text.append("%n%s:%n%s".formatted(group.heading(), root.commandList(listed)));
-      }
-    }
-    return text + "%nGlobal options:%n".formatted();
   }
 }

@@ -1,11 +1,13 @@
 package dev.verdigris.cli;
 
 import dev.verdigris.agent.AgentException;
+import dev.verdigris.cli.agent.AgentCommand;
 import dev.verdigris.cli.devcluster.TopologyException;
 import dev.verdigris.cli.input.InputException;
 import dev.verdigris.cli.nodes.NodeFailedException;
 import dev.verdigris.cli.output.OutputClosedException;
 import dev.verdigris.cli.support.CommandFailedException;
+import dev.verdigris.cli.support.Privileges;
 import dev.verdigris.cli.support.Target;
 import dev.verdigris.client.ClientException;
 import dev.verdigris.config.ConfigException;
@@ -18,6 +20,7 @@ import dev.verdigris.pki.PkiException;
 import dev.verdigris.text.Secrets;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.ExitCode;
@@ -42,7 +45,10 @@ final class ErrorReporter {
             ? String.valueOf(failure.getMessage())
             : "Unknown command '" + command.getCommandSpec().qualifiedName() + " " + word + "'");
     HyphenatedText.advice(failure, arguments).ifPresent(err::println);
-    if (!UnmatchedArgumentException.printSuggestions(failure, err)) {
+    String synonym = word != null && command.getParent() == null ? Synonyms.ADVICE.get(word) : null;
+    if (synonym != null) {
+      err.println(synonym);
+    } else if (!UnmatchedArgumentException.printSuggestions(failure, err)) {
       err.println("Try '" + command.getCommandSpec().qualifiedName() + " --help'.");
     }
     err.flush();
@@ -63,10 +69,18 @@ final class ErrorReporter {
   /// Reports a failed command and returns exit code 1. Only unexpected exceptions print a stack
   /// trace.
   static int reportFailure(Exception failure, CommandLine command, ParseResult parsed) {
-    return reportFailure(failure, command.getOut(), command.getErr());
+    boolean runsNode = command.getCommand() instanceof AgentCommand;
+    return reportFailure(failure, command.getOut(), command.getErr(), !runsNode);
   }
 
-  static int reportFailure(Exception failure, PrintWriter out, PrintWriter err) {
+  /// @param suggestsSudo false for a node, which as root would create files that its own user cannot open
+  static int reportFailure(
+      Exception failure, PrintWriter out, PrintWriter err, boolean suggestsSudo) {
+    UnaryOperator<String> advised =
+        message ->
+            suggestsSudo && Privileges.needsRoot(message)
+                ? message.strip() + "; run the command with sudo"
+                : message;
     out.flush();
     switch (failure) {
       case OutputClosedException _ -> {}
@@ -90,8 +104,9 @@ final class ErrorReporter {
           TopologyException _,
           NodeFailedException _,
           BackupRejectedException _ ->
-          printError(err, FailureReason.of(failure));
-      case IOException ioFailure -> printError(err, FileProblem.describeWithPath(ioFailure));
+          printError(err, advised.apply(FailureReason.of(failure)));
+      case IOException ioFailure ->
+          printError(err, advised.apply(FileProblem.describeWithPath(ioFailure)));
       case InterruptedException _ -> printError(err, "interrupted");
       default -> {
         printError(err, "this is a bug in verdigris: " + failure);

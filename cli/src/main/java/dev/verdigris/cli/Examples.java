@@ -95,12 +95,12 @@ final class Examples {
                   "verdigris members",
                   "verdigris members --problems",
                   "verdigris members web- --state down,left --json")),
-          Map.entry("node", List.of("verdigris node list", "verdigris node revoke web-3")),
+          Map.entry("node", List.of("verdigris node remove web-3", "verdigris node leave")),
           Map.entry(
               "ca",
               List.of("verdigris ca status", "verdigris ca rotate --ca-key /media/key/ca.key")),
           Map.entry("reload", List.of("verdigris reload", "verdigris reload --allow-destructive")),
-          Map.entry("cluster", List.of("verdigris cluster members", "verdigris cluster set-id 7")),
+          Map.entry("cluster", List.of("verdigris cluster verify", "verdigris cluster set-id 7")),
           Map.entry("sync", List.of("verdigris sync lag", "verdigris sync generate | jq .heads")),
           Map.entry("subs", List.of("verdigris subs list")),
           Map.entry("db", List.of("verdigris db check", "verdigris db digest")),
@@ -155,7 +155,7 @@ final class Examples {
               List.of(
                   "verdigris sim --nodes 200 --histogram",
                   "verdigris sim --scenario crash --seed 7 --json")),
-          Map.entry("help", List.of("verdigris help db check")),
+          Map.entry("help", List.of("verdigris help db check", "verdigris help --all")),
           Map.entry(
               "completion",
               List.of(

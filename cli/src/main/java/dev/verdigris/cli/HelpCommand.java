@@ -5,8 +5,9 @@ import java.util.Iterator;
 import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.UnmatchedArgumentException;
 
 /// Prints the help for a command. `verdigris help db check` is equivalent to `verdigris db check
 /// --help`.
@@ -26,6 +27,13 @@ final class HelpCommand extends CliCommand implements Runnable {
       description = "The command, such as: db check")
   private List<String> names = List.of();
 
+  @Option(
+      names = "--all",
+      description =
+          "List all commands and global options, including superseded commands and those for"
+              + " debugging.")
+  private boolean all;
+
   HelpCommand() {}
 
   @Override
@@ -34,12 +42,15 @@ final class HelpCommand extends CliCommand implements Runnable {
     for (String name : names) {
       CommandLine next = command.getSubcommands().get(name);
       if (next == null) {
-        throw new ParameterException(
-            command,
-            "Unknown command '" + command.getCommandSpec().qualifiedName() + " " + name + "'");
+        throw new UnmatchedArgumentException(command, List.of(name));
       }
       command = next;
     }
-    command.usage(out());
+    if (all) {
+      out().print(HelpText.complete(command));
+      out().flush();
+    } else {
+      command.usage(out());
+    }
   }
 }

@@ -121,7 +121,7 @@ public final class Main extends CommandGroup implements GlobalOptions {
       return ExitCode.OK;
     } catch (Exception failure) {
       return ErrorReporter.reportFailure(
-          failure, out, new PrintWriter(System.err, true, System.err.charset()));
+          failure, out, new PrintWriter(System.err, true, System.err.charset()), false);
     } finally {
       libraries.await();
     }
@@ -142,7 +142,7 @@ public final class Main extends CommandGroup implements GlobalOptions {
   private static CommandLine commandLine(Set<String> names) {
     var root = new CommandLine(new Main());
     names.forEach(name -> root.addSubcommand(new CommandLine(Commands.ALL.get(name))));
-    Commands.groupInHelp(root);
+    HelpText.shorten(root);
     return Examples.addTo(OptionConverters.registerWith(root))
         .setExpandAtFiles(false) // `--param @name` is a literal value
         .setUsageHelpAutoWidth(true)

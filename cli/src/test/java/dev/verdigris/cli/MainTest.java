@@ -9,6 +9,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
 class MainTest {
@@ -24,8 +26,60 @@ class MainTest {
   }
 
   @Test
-  void helpGroupsEveryCommandByTaskWithCorrosionsLast() {
+  void helpFitsOneScreenAndListsOnlyExistingCommands() {
     assertThat(cli.execute("--help")).isZero();
+
+    assertThat(cli.out().lines()).hasSizeLessThan(24).allMatch(line -> line.length() < 80);
+    assertThat(
+            Pattern.compile("(?m)^.{9} (\\S+) {2,}\\S")
+                .matcher(cli.out())
+                .results()
+                .map(row -> row.group(1)))
+        .contains("init", "members", "status", "doctor")
+        .doesNotContain("health", "plumtree", "sync")
+        .isSubsetOf(Commands.ALL.keySet());
+    assertThat(cli.out()).contains("verdigris help --all");
+  }
+
+  @Test
+  void supersededSubcommandsAreListedOnlyWithAll() {
+    assertThat(cli.execute("cluster", "--help")).isZero();
+    assertThat(cli.out())
+        .contains("\n  verify ")
+        .doesNotContain("membership-states", "\n  members ");
+    assertThat(cli.execute("help", "--all", "cluster")).isZero();
+    assertThat(cli.out()).contains("membership-states", "\n  members ");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "version, verdigris --version",
+    "leave, verdigris node leave",
+    "help leave, verdigris node leave",
+    "catalog services, verdigris service list",
+    "catalog nodes, verdigris members"
+  })
+  void commandOfConsulLeadsToItsEquivalent(String command, String equivalent) {
+    assertThat(cli.execute(command.split(" "))).isEqualTo(2);
+    assertThat(cli.err()).contains("`" + equivalent + "`").hasLineCount(2);
+  }
+
+  @Test
+  void synonymsAreUnknownAndLeadToExistingCommands() {
+    CommandLine all = Main.commandLine();
+    assertThat(Synonyms.ADVICE.keySet()).doesNotContainAnyElementsOf(Commands.ALL.keySet());
+    assertThat(
+            Pattern.compile("`verdigris ([a-z][a-z ]*)`")
+                .matcher(Synonyms.ADVICE.toString())
+                .results()
+                .map(name -> name.group(1)))
+        .isNotEmpty()
+        .allMatch(name -> Examples.find(all, name) != null);
+  }
+
+  @Test
+  void completeHelpGroupsEveryCommandByTaskWithCorrosionsLast() {
+    assertThat(cli.execute("help", "--all")).isZero();
 
     assertThat(cli.out())
         .containsSubsequence(

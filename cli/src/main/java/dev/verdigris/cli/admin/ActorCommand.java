@@ -1,11 +1,14 @@
 package dev.verdigris.cli.admin;
 
 import dev.verdigris.admin.AdminCommand;
+import dev.verdigris.cli.output.Outline;
 import dev.verdigris.cli.support.CommandFailedException;
 import dev.verdigris.cli.support.CommandGroup;
+import dev.verdigris.cli.support.JsonOption;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.DbVersion;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /// The `actor` command, which reports what a node has stored for one actor.
@@ -24,8 +27,12 @@ public final class ActorCommand extends CommandGroup {
               description = "Actor ID or name of the node that wrote the version.")
           String actor,
       @Parameters(paramLabel = "VERSION", description = "Version number, starting at 1.")
-          long version) {
-    send(new AdminCommand.DescribeVersion(versionId(Actors.resolve(actor, target()), version)));
+          long version,
+      @Mixin JsonOption json) {
+    send(
+        new AdminCommand.DescribeVersion(versionId(Actors.resolve(actor, target()), version)),
+        json,
+        state -> state == null ? "missing" : Outline.of(state));
   }
 
   static AdminCommand.VersionId versionId(ActorId actor, long version) {

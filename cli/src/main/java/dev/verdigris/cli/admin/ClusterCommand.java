@@ -7,6 +7,7 @@ import dev.verdigris.admin.MemberReply;
 import dev.verdigris.admin.MembershipStateReply;
 import dev.verdigris.cli.support.CommandFailedException;
 import dev.verdigris.cli.support.CommandGroup;
+import dev.verdigris.cli.support.JsonOption;
 import dev.verdigris.cli.support.ListColumn;
 import dev.verdigris.cli.support.ListFormat;
 import java.util.Arrays;
@@ -21,14 +22,17 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "cluster",
     description =
-        "Inspect or change a node's cluster membership, or compare its rows with its peers.",
+        "Compare a node's rows with its peers, show its replication statistics, or move it to"
+            + " another cluster.",
     subcommands = ClusterVerifyCommand.class)
 public final class ClusterCommand extends CommandGroup {
   ClusterCommand() {}
 
   @Command(
       name = "members",
-      description = "List the other nodes that are up, with their names and releases.")
+      description =
+          "Superseded by `verdigris members`. List the other nodes that are up, with their names"
+              + " and releases.")
   void members(@Mixin ListFormat format) {
     boolean hasMembers;
     if (format.isTable()) {
@@ -61,7 +65,8 @@ public final class ClusterCommand extends CommandGroup {
 
   @Command(
       name = "membership-states",
-      description = "List all known nodes, including those that are down.")
+      description =
+          "Superseded by `verdigris members`. List all known nodes, including those that are down.")
   void membershipStates(@Mixin ListFormat format) {
     if (!format.isTable()) {
       send(BasicCommand.MEMBERSHIP_STATES);
@@ -120,8 +125,9 @@ public final class ClusterCommand extends CommandGroup {
   @Command(
       name = "remove",
       description =
-          "Declare that a node is permanently gone, so that no node expects it"
-              + " any more. `node remove` also removes its certificate and its services.")
+          "Superseded by `verdigris node remove`, which also removes the certificate and the"
+              + " services. Declare that a node is permanently gone, so that no node expects it any"
+              + " more.")
   void remove(
       @Parameters(paramLabel = "ACTOR", description = "Actor ID or name of a member that is down.")
           String actor) {
@@ -139,7 +145,7 @@ public final class ClusterCommand extends CommandGroup {
   }
 
   @Command(name = "stats", description = "Show broadcast, sync and transport statistics.")
-  void stats() {
-    send(BasicCommand.STATS);
+  void stats(@Mixin JsonOption json) {
+    send(BasicCommand.STATS, json);
   }
 }

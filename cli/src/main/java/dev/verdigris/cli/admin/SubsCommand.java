@@ -4,6 +4,7 @@ import dev.verdigris.admin.AdminCommand;
 import dev.verdigris.admin.BasicCommand;
 import dev.verdigris.admin.LiveQueryReply;
 import dev.verdigris.cli.support.CommandGroup;
+import dev.verdigris.cli.support.JsonOption;
 import dev.verdigris.cli.support.ListColumn;
 import dev.verdigris.cli.support.ListFormat;
 import java.util.List;
@@ -44,7 +45,8 @@ public final class SubsCommand extends CommandGroup {
               names = "--id",
               paramLabel = "UUID",
               description = "ID of the live query. Ignored if --hash is given.")
-          @Nullable String id) {
-    send(new AdminCommand.DescribeLiveQuery(hash, id));
+          @Nullable String id,
+      @Mixin JsonOption json) {
+    send(new AdminCommand.DescribeLiveQuery(hash, id), json);
   }
 }

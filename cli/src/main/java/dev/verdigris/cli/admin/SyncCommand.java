@@ -4,6 +4,7 @@ import dev.verdigris.admin.AdminCommand;
 import dev.verdigris.admin.BasicCommand;
 import dev.verdigris.admin.LagReply;
 import dev.verdigris.cli.support.CommandGroup;
+import dev.verdigris.cli.support.JsonOption;
 import dev.verdigris.cli.support.ListColumn;
 import dev.verdigris.cli.support.ListFormat;
 import java.util.List;
@@ -22,8 +23,8 @@ public final class SyncCommand extends CommandGroup {
       name = "generate",
       description =
           "Print the sync state: the latest version of each actor, gaps and partial versions.")
-  void generate() {
-    send(BasicCommand.SYNC_STATE);
+  void generate(@Mixin JsonOption json) {
+    send(BasicCommand.SYNC_STATE, json);
   }
 
   @Command(
@@ -49,8 +50,8 @@ public final class SyncCommand extends CommandGroup {
       description = {
         "Check that the node's in-memory version vector matches the one in its database."
       })
-  void checkVersionVector() {
-    send(BasicCommand.CHECK_VERSIONS);
+  void checkVersionVector(@Mixin JsonOption json) {
+    send(BasicCommand.CHECK_VERSIONS, json);
   }
 
   @Command(

@@ -146,7 +146,7 @@ public record NodeLauncher(
             verdigris query%1$s "SELECT name FROM sqlite_schema"
             verdigris exec%1$s "INSERT INTO ..."
             verdigris query --watch%1$s "SELECT ..."
-            verdigris cluster members
+            verdigris members
         Other nodes join it at %2$s. Its data is in %3$s.
         """
             .formatted(

@@ -1,7 +1,6 @@
 package dev.verdigris.cli.db;
 
 import dev.verdigris.backup.Backup;
-import dev.verdigris.cli.output.InfoLine;
 import dev.verdigris.cli.output.StageProgress;
 import dev.verdigris.cli.support.CliCommand;
 import dev.verdigris.cli.support.Interruption;
@@ -51,7 +50,7 @@ public final class BackupCommand extends CliCommand implements Callable<Integer>
               progress::update,
               interruption::isRequested);
     }
-    InfoLine.print(out(), options().programName(), "backed up database to " + target);
+    info(options().programName()).print("backed up database to " + target);
     if (!findings.isEmpty()) {
       printNotice(
           "verdigris: the backup was created, but both it and the database failed the consistency"

@@ -3,6 +3,7 @@ package dev.verdigris.cli.db;
 import dev.verdigris.admin.BasicCommand;
 import dev.verdigris.admin.ConflictReply;
 import dev.verdigris.cli.support.CommandGroup;
+import dev.verdigris.cli.support.JsonOption;
 import dev.verdigris.cli.support.ListColumn;
 import dev.verdigris.cli.support.ListFormat;
 import java.util.List;
@@ -75,8 +76,8 @@ public final class DbCommand extends CommandGroup {
       name = "digest",
       description =
           "Print a digest of all replicated rows. Nodes that have converged have the same digest.")
-  void digest() {
-    send(BasicCommand.DIGEST);
+  void digest(@Mixin JsonOption json) {
+    send(BasicCommand.DIGEST, json);
   }
 
   @Command(
@@ -86,11 +87,12 @@ public final class DbCommand extends CommandGroup {
               + " data stored for unknown tables and columns.")
   void schema(
       @Option(names = "--sql", description = "Print the tables and indexes as a schema" + " file.")
-          boolean asSql) {
+          boolean asSql,
+      @Mixin JsonOption json) {
     if (asSql) {
       sendAndPrintText(BasicCommand.SCHEMA_SQL);
     } else {
-      send(BasicCommand.SCHEMA_STATE);
+      send(BasicCommand.SCHEMA_STATE, json);
     }
   }
 }

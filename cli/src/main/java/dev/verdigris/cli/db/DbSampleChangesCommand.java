@@ -1,6 +1,5 @@
 package dev.verdigris.cli.db;
 
-import dev.verdigris.cli.output.InfoLine;
 import dev.verdigris.cli.support.CliCommand;
 import dev.verdigris.cli.support.CommandFailedException;
 import dev.verdigris.node.storage.ChangeSamples;
@@ -45,7 +44,7 @@ final class DbSampleChangesCommand extends CliCommand implements Callable<Intege
     } catch (SqliteException | IllegalStateException e) {
       throw new CommandFailedException("cannot read " + database + ": " + e.getMessage());
     }
-    InfoLine.print(out(), "verdigris", "wrote " + files + " files to " + directory);
+    info("verdigris").print("wrote " + files + " files to " + directory);
     return ExitCode.OK;
   }
 }

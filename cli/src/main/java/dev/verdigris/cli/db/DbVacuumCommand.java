@@ -2,7 +2,6 @@ package dev.verdigris.cli.db;
 
 import dev.verdigris.admin.AdminCommand;
 import dev.verdigris.admin.VacuumProgress;
-import dev.verdigris.cli.output.InfoLine;
 import dev.verdigris.cli.output.StageProgress;
 import dev.verdigris.cli.support.CliCommand;
 import dev.verdigris.client.AdminClient;
@@ -46,7 +45,7 @@ final class DbVacuumCommand extends CliCommand implements Callable<Integer> {
               admin,
               message -> {
                 progress.end();
-                InfoLine.print(out(), "verdigris::admin", message);
+                info("verdigris::admin").print(message);
               },
               value -> showProgress(VacuumProgress.fromJson(value), progress));
     }

@@ -1,7 +1,6 @@
 package dev.verdigris.cli.db;
 
 import dev.verdigris.backup.Restore;
-import dev.verdigris.cli.output.InfoLine;
 import dev.verdigris.cli.output.StageProgress;
 import dev.verdigris.cli.sql.TerminalText;
 import dev.verdigris.cli.support.CliCommand;
@@ -49,7 +48,7 @@ abstract class ReplaceDatabaseCommand extends CliCommand implements Callable<Int
     }
 
     report.notes().forEach(note -> out().print("Note: " + TerminalText.visible(note) + "\n"));
-    InfoLine.print(out(), options().programName(), "restored " + backup + " to " + database);
+    info(options().programName()).print("restored " + backup + " to " + database);
     return ExitCode.OK;
   }
 

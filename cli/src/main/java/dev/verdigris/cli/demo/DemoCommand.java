@@ -86,7 +86,7 @@ public final class DemoCommand extends CliCommand implements Callable<Integer> {
             %s exec "INSERT INTO probe (id, writer) VALUES (-1, 'me')"
             %s query "SELECT * FROM probe WHERE id = -1"
             %s query --watch "SELECT writer, count(*) FROM probe GROUP BY writer"
-            %s cluster members
+            %s members
             %s service register --name web --port 9000
             dig @127.0.0.1 -p %s web.service.consul SRV
         To stop them and delete their data:

@@ -128,7 +128,7 @@ public final class DevclusterRunner implements AutoCloseable {
         Each directory contains the node's configuration (%s), admin socket (%s), log (%s)
         and database (%s). Try:
             %s
-            %s cluster members --config %s
+            %s members --config %s
 
         """
             .formatted(

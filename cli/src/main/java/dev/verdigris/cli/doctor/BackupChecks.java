@@ -25,7 +25,7 @@ public final class BackupChecks {
       return List.of(
           Finding.notice(
               "the node makes no scheduled backup until it has caught up with its peers",
-              "if this lasts, check `verdigris cluster lag` and gossip.bootstrap; `verdigris"
+              "if this lasts, check `verdigris status` and gossip.bootstrap; `verdigris"
                   + " backup` saves the data that the node has"));
     }
     boolean isFailing =

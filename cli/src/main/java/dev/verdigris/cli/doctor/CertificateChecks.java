@@ -18,6 +18,7 @@ import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.net.tls.TlsFiles;
 import dev.verdigris.net.tls.TlsIdentity;
 import dev.verdigris.net.tls.ValidityWarning;
+import dev.verdigris.node.status.ProblemCode;
 import dev.verdigris.pki.PkiConfig;
 import dev.verdigris.pki.PkiFiles;
 import java.net.InetAddress;
@@ -160,12 +161,15 @@ public final class CertificateChecks {
     for (ValidityWarning each : ValidityWarning.find(section, certificates, now)) {
       Remedies remedies =
           each.certificate().equals(certificates.getFirst()) ? remediesFor(own) : MANUAL;
-      findings.add(
+      Finding finding =
           switch (each.kind()) {
             case NOT_YET_VALID -> Finding.fault(each.message(), remedies.early());
             case EXPIRING -> Finding.notice(each.message(), remedies.expiring());
             case EXPIRED -> Finding.fault(each.message(), remedies.expired());
-          });
+          };
+      boolean isInvalidNode =
+          remedies.equals(MANAGED_NODE) && finding.level() == Finding.Level.FAULT;
+      findings.add(isInvalidNode ? finding.explaining(ProblemCode.CERTIFICATE_INVALID) : finding);
     }
   }
 }

@@ -4,6 +4,7 @@ import dev.verdigris.admin.LiveQueryReply;
 import dev.verdigris.admin.SchemaStateReply;
 import dev.verdigris.admin.StatsReply;
 import dev.verdigris.admin.StatusReply;
+import dev.verdigris.node.status.ProblemCode;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -80,11 +81,12 @@ public final class DataChecks {
     if (!store.condition().isHealthy()) {
       findings.add(
           Finding.fault(
-              "the node has been unable to write since "
-                  + store.condition().since()
-                  + ": "
-                  + store.condition().reason(),
-              "free disk space or repair the disk; the node recovers automatically"));
+                  "the node has been unable to write since "
+                      + store.condition().since()
+                      + ": "
+                      + store.condition().reason(),
+                  "free disk space or repair the disk; the node recovers automatically")
+              .explaining(ProblemCode.DISK_FAILING));
     }
     long wal = store.walBytes();
     if (wal > WAL_BYTES_MAX) {
@@ -133,10 +135,11 @@ public final class DataChecks {
     if (!schema.parked().isEmpty()) {
       findings.add(
           Finding.fault(
-              "changes from other nodes are parked because they cannot be applied: "
-                  + schema.parked(),
-              "address the reported cause; deploy the same schema to all nodes, then run `verdigris"
-                  + " reload`"));
+                  "changes from other nodes are parked because they cannot be applied: "
+                      + schema.parked(),
+                  "address the reported cause; deploy the same schema to all nodes, then run"
+                      + " `verdigris reload`")
+              .explaining(ProblemCode.PARKED_VERSIONS));
     }
   }
 

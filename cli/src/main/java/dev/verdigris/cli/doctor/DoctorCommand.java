@@ -27,6 +27,7 @@ import dev.verdigris.cli.output.StageProgress;
 import dev.verdigris.cli.support.CliCommand;
 import dev.verdigris.cli.support.CommandFailedException;
 import dev.verdigris.cli.support.Hosts;
+import dev.verdigris.cli.support.Privileges;
 import dev.verdigris.cli.support.Target;
 import dev.verdigris.client.AdminClient;
 import dev.verdigris.client.ClientException;
@@ -70,6 +71,9 @@ public final class DoctorCommand extends CliCommand implements Callable<Integer>
   /// Databases up to this size are checked row by row even without `--check-data`.
   private static final long CHECKED_BYTES_MAX = 256 << 20;
 
+  /// The share of its limit from which a use of memory is worth showing.
+  private static final double MEMORY_SHARE_HIGH = 0.9;
+
   private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration BUNDLE_TIMEOUT = Duration.ofSeconds(30);
   private static final int UNAUTHORIZED = 401;
@@ -85,6 +89,12 @@ public final class DoctorCommand extends CliCommand implements Callable<Integer>
   private boolean checkData;
 
   @Option(
+      names = "--memory",
+      description =
+          "Show the use of memory. On a terminal, it otherwise appears only if memory is short.")
+  private boolean showsMemory;
+
+  @Option(
       names = "--bundle",
       paramLabel = "FILE",
       description =
@@ -94,6 +104,7 @@ public final class DoctorCommand extends CliCommand implements Callable<Integer>
 
   private final List<Finding> findings = new ArrayList<>();
   private final StringBuilder memoryTable = new StringBuilder();
+  private List<ProblemReply> problems = List.of();
 
   DoctorCommand() {}
 
@@ -103,7 +114,19 @@ public final class DoctorCommand extends CliCommand implements Callable<Integer>
       writeBundle(bundle);
       return ExitCode.OK;
     }
-    Target target = target();
+    examine(target());
+    findings.addAll(0, ProblemChecks.examine(ProblemChecks.notAmong(findings, problems)));
+
+    PrintWriter out = out();
+    out.print(
+        json ? PrettyJson.of(findings.stream().map(DoctorCommand::json).toList()) + "\n" : text());
+    out.flush();
+    return findings.stream().anyMatch(finding -> finding.level() == Finding.Level.FAULT)
+        ? DbCheckCommand.EXIT_FINDINGS
+        : ExitCode.OK;
+  }
+
+  private void examine(Target target) throws IOException {
     Config config = loadConfig(target);
     if (config != null) {
       findings.addAll(HostChecks.examine(config, Instant.now()));
@@ -114,16 +137,15 @@ public final class DoctorCommand extends CliCommand implements Callable<Integer>
         checkSigners(target);
       }
     }
-    if (config != null && Files.exists(config.db().path())) {
+    if (config != null
+        && Files.isReadable(config.db().path())
+        && !has(ProblemCode.CORRUPT_DATABASE)) {
       checkRows(config.db().path());
     }
-    PrintWriter out = out();
-    out.print(
-        json ? PrettyJson.of(findings.stream().map(DoctorCommand::json).toList()) + "\n" : text());
-    out.flush();
-    return findings.stream().anyMatch(finding -> finding.level() == Finding.Level.FAULT)
-        ? DbCheckCommand.EXIT_FINDINGS
-        : ExitCode.OK;
+  }
+
+  private boolean has(ProblemCode code) {
+    return ProblemChecks.has(problems, code);
   }
 
   private void writeBundle(Path file) throws IOException, InterruptedException {
@@ -141,7 +163,8 @@ public final class DoctorCommand extends CliCommand implements Callable<Integer>
   }
 
   private void addFault(String problem, String fix) {
-    findings.add(new Finding(Finding.Level.FAULT, problem, fix));
+    findings.add(
+        Finding.fault(problem, Privileges.needsRoot(problem) ? "run the command with sudo" : fix));
   }
 
   private @Nullable Config loadConfig(Target target) throws IOException {
@@ -167,8 +190,7 @@ public final class DoctorCommand extends CliCommand implements Callable<Integer>
   /// @return whether the node is reachable and should accept writes
   private boolean checkNode(Target target) {
     try (AdminClient admin = target.admin()) {
-      List<ProblemReply> problems = problems(admin);
-      findings.addAll(ProblemChecks.examine(ProblemChecks.notAmong(findings, problems)));
+      problems = problems(admin);
       if (ProblemChecks.preventsOtherChecks(problems)) {
         return false;
       }
@@ -201,13 +223,15 @@ public final class DoctorCommand extends CliCommand implements Callable<Integer>
               status.instance().version(),
               BasicCommand.MEMBERS.fetch(admin, MemberReply::fromJson)));
       findings.addAll(OpenFileChecks.examine(status.instance().pid()));
-      // A revoked node rejects writes, and has reported why.
-      return !ProblemChecks.has(problems, ProblemCode.CERTIFICATE_INVALID);
+      // Such a node rejects writes, and has reported why.
+      return !has(ProblemCode.CERTIFICATE_INVALID) && !has(ProblemCode.DISK_FAILING);
     } catch (ClientException | CommandFailedException unreachable) {
+      if (Privileges.needsRoot(String.valueOf(unreachable.getMessage()))) {
+        findings.clear(); // The checks of the host's files have failed for the same reason.
+      }
       addFault(
           String.valueOf(unreachable.getMessage()),
-          "start the node (`systemctl start verdigris` or `verdigris agent`); if it is already"
-              + " running, run this command as the node's user or as root");
+          "start the node (`systemctl start verdigris` or `verdigris agent`)");
       return false;
     } catch (ConfigException _) {
       return false; // already reported as a finding
@@ -223,7 +247,9 @@ public final class DoctorCommand extends CliCommand implements Callable<Integer>
     List<UnreachablePeerReply> unreached =
         BasicCommand.UNREACHABLE_PEERS.fetch(admin, UnreachablePeerReply::fromJson);
     List<CertifiedNodeReply> certified = certifiedNodes(admin);
-    findings.addAll(SetupChecks.signers(certified));
+    if (!has(ProblemCode.NO_SIGNER)) {
+      findings.addAll(SetupChecks.signers(certified));
+    }
     var replaceable =
         new ReplaceableHosts(
             BasicCommand.MEMBERSHIP_STATES.fetch(admin, MembershipStateReply::fromJson), certified);
@@ -232,6 +258,10 @@ public final class DoctorCommand extends CliCommand implements Callable<Integer>
             stats,
             BasicCommand.CLUSTER_LAG.fetch(admin, LagReply::fromJson),
             unreached.stream().filter(peer -> !replaceable.contains(peer)).toList(),
+            unreached.stream()
+                .filter(replaceable::contains)
+                .map(UnreachablePeerReply::address)
+                .collect(Collectors.toSet()),
             names));
     findings.addAll(replaceable.examine(unreached, names));
   }
@@ -277,12 +307,25 @@ public final class DoctorCommand extends CliCommand implements Callable<Integer>
         "raise VERDIGRIS_MEMORY_LIMIT_MIB or the container's limit, or lower -Xmx,"
             + " db.cache_size_kib or limits.memory_mib";
     memory.mismatches().forEach(reason -> findings.add(Finding.notice(reason, fix)));
+    boolean isShort =
+        !memory.mismatches().isEmpty()
+            || has(ProblemCode.ROW_TOO_LARGE)
+            || memory.uses().stream().anyMatch(DoctorCommand::isNearTheLimit);
+    if (!isShort && !showsMemory && options().isForPerson()) {
+      return;
+    }
     memoryTable.append("\nMemory in MiB       used     limit\n");
     for (MemoryUseReply use : memory.uses()) {
       long used = Math.ceilDiv(use.usedBytes(), 1 << 20);
       String row = "  %-12s %9d %9d".formatted(use.use(), used, use.limitBytes() >> 20);
       memoryTable.append(used > 0 ? row + "\n" : "");
     }
+  }
+
+  /// Only anonymous memory counts: a full cache is normal, and the other totals include garbage or
+  /// pages of files.
+  private static boolean isNearTheLimit(MemoryUseReply use) {
+    return use.use().equals("anonymous") && use.usedBytes() > MEMORY_SHARE_HIGH * use.limitBytes();
   }
 
   private static List<ProblemReply> problems(AdminClient admin) {

@@ -1,14 +1,17 @@
 package dev.verdigris.cli.doctor;
 
 import dev.verdigris.cli.sql.TerminalText;
+import dev.verdigris.node.status.ProblemCode;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// A current or impending problem that `doctor` found.
 ///
 /// @param problem the problem and its cause
 /// @param fix the suggested remedy
-public record Finding(Level level, String problem, String fix) {
+/// @param explains the node's own problem of which this finding has the details, or null
+public record Finding(Level level, String problem, String fix, @Nullable ProblemCode explains) {
   private static final int NAMES_SHOWN_MAX = 5;
 
   public enum Level {
@@ -16,6 +19,14 @@ public record Finding(Level level, String problem, String fix) {
     FAULT,
     /// The condition may be intentional, or may cause harm later.
     NOTICE
+  }
+
+  public Finding(Level level, String problem, String fix) {
+    this(level, problem, fix, null);
+  }
+
+  Finding explaining(ProblemCode code) {
+    return new Finding(level, problem, fix, code);
   }
 
   static Finding fault(String problem, String fix) {

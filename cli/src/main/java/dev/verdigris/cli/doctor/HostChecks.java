@@ -5,6 +5,7 @@ import dev.verdigris.config.Config;
 import dev.verdigris.net.FailureReason;
 import dev.verdigris.net.HostAddresses;
 import dev.verdigris.net.tls.IpText;
+import dev.verdigris.node.status.ProblemCode;
 import dev.verdigris.schema.Ddl;
 import dev.verdigris.store.DiskSpace;
 import java.io.IOException;
@@ -66,13 +67,15 @@ public final class HostChecks {
     if (space.isCriticallyLow()) {
       return Optional.of(
           Finding.fault(
-              freeText + "; writes fail when the disk is full",
-              "free disk space or enlarge the disk; the node recovers automatically"));
+                  freeText + "; writes fail when the disk is full",
+                  "free disk space or enlarge the disk; the node recovers automatically")
+              .explaining(ProblemCode.DISK_NEARLY_FULL));
     }
     return space.isNearlyFull()
         ? Optional.of(
             Finding.notice(
-                freeText + ", which is less than 5 %", "enlarge the disk before it is full"))
+                    freeText + ", which is less than 5 %", "enlarge the disk before it is full")
+                .explaining(ProblemCode.DISK_NEARLY_FULL))
         : Optional.empty();
   }
 

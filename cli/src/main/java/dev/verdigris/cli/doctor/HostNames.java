@@ -4,6 +4,7 @@ import dev.verdigris.admin.HostReply;
 import dev.verdigris.cli.output.TimeText;
 import dev.verdigris.cli.sql.TerminalText;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /// Names hosts in findings, because the remedies need their names.
@@ -23,6 +24,11 @@ record HostNames(List<HostReply> hosts) {
 
   List<String> matching(Predicate<HostReply> condition) {
     return hosts.stream().filter(condition).map(HostReply::name).toList();
+  }
+
+  HostNames without(Set<String> addresses) {
+    return new HostNames(
+        hosts.stream().filter(host -> !addresses.contains(host.address())).toList());
   }
 
   /// Returns the hosts whose agent is down although they have not left, each with its state.

@@ -5,8 +5,10 @@ import dev.verdigris.admin.LagReply;
 import dev.verdigris.admin.MembershipCounters;
 import dev.verdigris.admin.StatsReply;
 import dev.verdigris.admin.UnreachablePeerReply;
+import dev.verdigris.node.status.ProblemCode;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -32,14 +34,16 @@ final class PeerChecks {
   }
 
   /// @param lags the response to `{"Cluster":"Lag"}`: this node's lag, followed by each member's
+  /// @param reported the addresses of further unreachable peers, which another check reports
   static List<Finding> examine(
       StatsReply stats,
       List<LagReply> lags,
       List<UnreachablePeerReply> unreached,
+      Set<String> reported,
       HostNames names) {
     var checks = new PeerChecks(names);
-    checks.checkConnections(stats, liveMembersFirst(unreached, lags));
-    checks.checkMembership(stats.membership());
+    checks.checkConnections(stats, liveMembersFirst(unreached, lags), reported);
+    checks.checkStability(stats.membership());
     checks.checkClocks(stats.clocks());
     int findingsWithoutLag = checks.findings.size();
     if (lags.getFirst() instanceof LagReply.Total own) {
@@ -68,57 +72,83 @@ final class PeerChecks {
         .toList();
   }
 
-  private void checkConnections(StatsReply stats, List<UnreachablePeerReply> unreached) {
+  /// A peer is usually both unreachable and down, and all of them are if this node is isolated. Each
+  /// appears in one finding.
+  private void checkConnections(
+      StatsReply stats, List<UnreachablePeerReply> unreached, Set<String> reported) {
     List<UnreachablePeerReply> lasting =
         unreached.stream().filter(peer -> peer.seconds() >= UNREACHED_SECONDS_MIN).toList();
-    for (UnreachablePeerReply peer : lasting.stream().limit(REPORTED_PEERS_MAX).toList()) {
-      findings.add(
-          Finding.fault(
-              names.at(peer.address())
-                  + " has been unreachable for "
-                  + peer.seconds()
-                  + " s: "
-                  + peer.reason(),
-              "check that the peer is running, that UDP and TCP are allowed to its port, and that"
-                  + " both nodes have certificates from the same CA; if the peer is gone for"
-                  + " good, wait until the cluster forgets it, or retire it now with `verdigris"
-                  + " node remove NAME`; also remove it"
-                  + " from any gossip.bootstrap"));
+    var addresses = new HashSet<>(reported);
+    lasting.forEach(peer -> addresses.add(peer.address()));
+    long down = stats.membership().failed(); // excludes members that left gracefully
+    long total = Math.max(down, names.down().size());
+    List<String> others = names.without(addresses).down();
+    if (down > 0 && stats.membership().alive() == 0) {
+      reportIsolation(describeDown(total, others), lasting);
+      return;
     }
-    if (lasting.size() > REPORTED_PEERS_MAX) {
+    reportUnreachable(lasting);
+    long unreported = total - (names.down().size() - others.size());
+    if (down > 0 && unreported > 0) {
       findings.add(
           Finding.notice(
-              Finding.count(
-                  lasting.size() - REPORTED_PEERS_MAX,
-                  "more peer is unreachable",
-                  "more peers are unreachable"),
-              "list them with `verdigris members --problems`"));
+              describeDown(unreported, others),
+              "list them with `verdigris members --problems`, and retire those that are gone"
+                  + " for good with `verdigris node remove NAME`"));
     }
     if (stats.peers() == 0 && unreached.isEmpty() && stats.membership().down() == 0) {
       findings.add(
           Finding.notice(
-              "the node has no known peers",
-              "if it belongs to a cluster, list some of the other nodes in gossip.bootstrap"));
+                  "the node has no known peers",
+                  "if it belongs to a cluster, list some of the other nodes in gossip.bootstrap")
+              .explaining(ProblemCode.ISOLATED));
     }
   }
 
-  private void checkMembership(MembershipCounters members) {
+  private void reportIsolation(String down, List<UnreachablePeerReply> unreached) {
+    findings.add(
+        Finding.fault(
+                unreached.stream()
+                    .limit(REPORTED_PEERS_MAX)
+                    .map(peer -> "\n  " + describe(peer))
+                    .collect(Collectors.joining("", "this node is isolated: " + down, "")),
+                "start them or, if they are running, check this node's network and certificates,"
+                    + " and run `verdigris doctor` on one of them; retire those that are gone for"
+                    + " good with `verdigris node remove NAME`")
+            .explaining(ProblemCode.ISOLATED));
+  }
 
-    long down = members.failed(); // excludes members that left gracefully
-    boolean isIsolated = down > 0 && members.alive() == 0;
-    if (isIsolated) {
+  private void reportUnreachable(List<UnreachablePeerReply> unreached) {
+    for (UnreachablePeerReply peer : unreached.stream().limit(REPORTED_PEERS_MAX).toList()) {
       findings.add(
           Finding.fault(
-              "this node is isolated: " + describeDown(down),
-              "if they are running, check this node's network and certificates, and run `verdigris"
-                  + " doctor` on one of them"));
-    } else if (down > 0) {
+                  describe(peer),
+                  "check that the peer is running, that UDP and TCP are allowed to its port, and"
+                      + " that both nodes have certificates from the same CA; if the peer is gone"
+                      + " for good, wait until the cluster forgets it, or retire it now with"
+                      + " `verdigris node remove NAME`; also remove it from any gossip.bootstrap")
+              .explaining(ProblemCode.ISOLATED));
+    }
+    if (unreached.size() > REPORTED_PEERS_MAX) {
       findings.add(
           Finding.notice(
-              describeDown(down),
-              "list them with `verdigris members --problems`, and retire those that are gone"
-                  + " for good with `verdigris node remove NAME`"));
+              Finding.count(
+                  unreached.size() - REPORTED_PEERS_MAX,
+                  "more peer is unreachable",
+                  "more peers are unreachable"),
+              "list them with `verdigris members --problems`"));
     }
+  }
+
+  private String describe(UnreachablePeerReply peer) {
+    return names.at(peer.address())
+        + " has been unreachable for "
+        + peer.seconds()
+        + " s: "
+        + peer.reason();
+  }
+
+  private void checkStability(MembershipCounters members) {
     List<String> flapping = names.matching(HostReply::isFlapping);
     if (!flapping.isEmpty()) {
       findings.add(
@@ -138,9 +168,8 @@ final class PeerChecks {
     }
   }
 
-  private String describeDown(long count) {
-    List<String> down = names.down();
-    return Finding.count(Math.max(count, down.size()), "member is down", "members are down")
+  private static String describeDown(long count, List<String> down) {
+    return Finding.count(count, "member is down", "members are down")
         + (down.isEmpty() ? "" : ": " + Finding.some(down));
   }
 
@@ -172,18 +201,19 @@ final class PeerChecks {
     if (ownLag.versions() > 0 && ownLag.seconds() >= BEHIND_SECONDS_MIN) {
       findings.add(
           Finding.fault(
-              "this node is behind: "
-                  + ownLag.versions()
-                  + " versions from "
-                  + ownLag.actors()
-                  + " actors have been missing for "
-                  + Math.round(ownLag.seconds())
-                  + " s",
-              peers == 0
-                  ? "the node has no peers; fix its connectivity first"
-                  : "run this command again to see whether it is catching up; if not, its links or"
-                      + " its CPU cannot keep up with the writes, or the nodes that have these"
-                      + " versions are down or unreachable"));
+                  "this node is behind: "
+                      + ownLag.versions()
+                      + " versions from "
+                      + ownLag.actors()
+                      + " actors have been missing for "
+                      + Math.round(ownLag.seconds())
+                      + " s",
+                  peers == 0
+                      ? "the node has no peers; fix its connectivity first"
+                      : "run this command again to see whether it is catching up; if not, its links"
+                          + " or its CPU cannot keep up with the writes, or the nodes that have"
+                          + " these versions are down or unreachable")
+              .explaining(ProblemCode.NOT_CAUGHT_UP));
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.verdigris.cli.doctor;
 
+import dev.verdigris.node.status.ProblemCode;
 import dev.verdigris.templates.component.TemplateReply;
 import java.util.List;
 
@@ -13,11 +14,12 @@ public final class TemplateChecks {
         .map(
             template ->
                 Finding.fault(
-                    "the file "
-                        + template.target()
-                        + " cannot be updated from its template: "
-                        + template.problem(),
-                    "fix the reported problem; the node retries automatically"))
+                        "the file "
+                            + template.target()
+                            + " cannot be updated from its template: "
+                            + template.problem(),
+                        "fix the reported problem; the node retries automatically")
+                    .explaining(ProblemCode.TEMPLATE_FAILING))
         .toList();
   }
 }

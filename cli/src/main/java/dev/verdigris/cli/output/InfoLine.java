@@ -2,13 +2,21 @@ package dev.verdigris.cli.output;
 
 import java.io.PrintWriter;
 
-/// Prints an informational line in the format that scripts written for Corrosion expect: the level
-/// padded to five columns, the source and the message.
-public final class InfoLine {
-  private InfoLine() {}
+/// Prints informational lines.
+///
+/// @param prefix empty for a person. Scripts written for Corrosion expect the level, padded to five
+///     columns, and the source
+public record InfoLine(PrintWriter writer, String prefix) {
+  public static InfoLine plain(PrintWriter writer) {
+    return new InfoLine(writer, "");
+  }
 
-  public static void print(PrintWriter out, String source, String message) {
-    out.print(" INFO " + source + ": " + message + "\n");
-    out.flush();
+  public static InfoLine logged(PrintWriter writer, String source) {
+    return new InfoLine(writer, " INFO " + source + ": ");
+  }
+
+  public void print(String message) {
+    writer.print(prefix + message + "\n");
+    writer.flush();
   }
 }

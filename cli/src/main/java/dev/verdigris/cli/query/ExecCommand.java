@@ -59,20 +59,21 @@ public final class ExecCommand extends CliCommand implements Callable<Integer> {
     } catch (ClientException rejection) {
       throw statement.explainTimeout(rejection);
     }
-    PrintWriter statusOut =
-        format.supportsMultipleResults() ? out : err; // keeps machine-readable output clean
+    String program = options().programName();
+    // Keeps machine-readable output clean.
+    InfoLine status = format.supportsMultipleResults() ? info(program) : infoToError(program);
     List<Long> counts =
         options().isCorrosionCompat() ? result.rowsAffected() : RowCounts.of(changes, result);
     for (int i = 0; i < counts.size(); i++) {
       Returned returned = result.returned().get(i);
       if (returned.columns().isEmpty()) {
-        InfoLine.print(statusOut, options().programName(), "Rows affected: " + counts.get(i));
+        status.print("Rows affected: " + counts.get(i));
       } else {
         format.printer(out, columns).print(returned);
       }
     }
     if (timer) {
-      statusOut.print("Run Time: real " + CellText.of(result.seconds()) + "\n");
+      status.writer().print("Run Time: real " + CellText.of(result.seconds()) + "\n");
     }
     err.flush();
     out.flush();

@@ -1,6 +1,7 @@
 package dev.verdigris.cli.setup;
 
 import dev.verdigris.cli.support.CommandGroup;
+import dev.verdigris.cli.support.JsonOption;
 import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.pki.PkiException;
 import dev.verdigris.pki.PkiRequest;
@@ -40,8 +41,8 @@ public final class CaCommand extends CommandGroup {
   @Command(
       name = "status",
       description = "Show the CA, the signers, and the nodes that still use a previous CA.")
-  void status() {
-    send(new PkiRequest.Status());
+  void status(@Mixin JsonOption json) {
+    send(new PkiRequest.Status(), json);
   }
 
   @Command(name = "add-signer", description = "Make this running node a signer.")

@@ -9,6 +9,7 @@ import dev.verdigris.cli.agent.NodeLauncher;
 import dev.verdigris.cli.support.ApiAddress;
 import dev.verdigris.cli.support.CommandFailedException;
 import dev.verdigris.cli.support.GlobalOptions;
+import dev.verdigris.cli.support.Privileges;
 import dev.verdigris.cli.support.Target;
 import dev.verdigris.client.AdminClient;
 import dev.verdigris.client.ClientException;
@@ -189,7 +190,8 @@ final class HostSetup {
     if (!Files.isDirectory(layout.data())) {
       Files.createDirectories(layout.data());
       Files.setPosixFilePermissions(layout.data(), PosixFilePermissions.fromString("rwxr-x---"));
-      if (regional != null && isRoot()) { // the gateway process reads the regional node's token
+      if (regional != null
+          && Privileges.isRoot()) { // the gateway process reads the regional node's token
         Files.setOwner(layout.data(), Files.getOwner(regional.pki().directory()));
       }
     }
@@ -202,7 +204,7 @@ final class HostSetup {
         throw new CommandFailedException(
             "cannot write to "
                 + directory
-                + "; run the command as root, or specify another --config");
+                + "; run the command with sudo, or specify another --config");
       }
     }
     return text;
@@ -333,7 +335,7 @@ final class HostSetup {
     hasChanged = true;
     transferOwnership(pki());
     report("Wrote the settings of the Consul agent to " + file + ".");
-    if (isRoot() && layout.isSystemWide()) {
+    if (Privileges.isRoot() && layout.isSystemWide()) {
       joinConsulGroup();
     }
     return true;
@@ -377,7 +379,7 @@ final class HostSetup {
 
   /// Gives the keys to the owner of the data directory, so that root can set up the service's user.
   static void transferOwnership(PkiFiles pki) throws IOException {
-    if (!isRoot()) {
+    if (!Privileges.isRoot()) {
       return;
     }
     PosixFileAttributes data =
@@ -392,10 +394,6 @@ final class HostSetup {
         view.setGroup(data.group());
       }
     }
-  }
-
-  private static boolean isRoot() {
-    return "root".equals(System.getProperty("user.name"));
   }
 
   /// Starts the systemd service if there is one. Otherwise runs the node until the process ends.
@@ -417,7 +415,7 @@ final class HostSetup {
       report("The service is running. Check it with: " + program() + " status");
     } else if (!restarts && members().isPresent()) {
       confirmation.run();
-    } else if (isRoot() && !Files.getOwner(layout.data()).getName().equals("root")) {
+    } else if (Privileges.isRoot() && !Files.getOwner(layout.data()).getName().equals("root")) {
       // As root, the node would create files that this user cannot open later.
       report(
           "Start the node as the user "
@@ -450,7 +448,7 @@ final class HostSetup {
     }
   }
 
-  private boolean hasService() throws IOException, InterruptedException {
+  boolean hasService() throws IOException, InterruptedException {
     return layout.isSystemWide()
         && Files.isDirectory(Path.of("/run/systemd/system"))
         && systemctl("cat", Redirect.DISCARD);

@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicBoolean;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
@@ -101,12 +102,38 @@ public final class InitCommand implements Callable<Integer> {
             + first.endpoint()
             + ". Back up "
             + setup.layout().pki().authorityKey()
-            + ", the CA's key.\n"
+            + ", the CA's key."
             + (lost == null
                 ? ""
-                : "The services of the lost hosts were removed; register them again.\n")
-            + token.describe()
-            + " To add a host, run this command on it:");
+                : "\nThe services of the lost hosts were removed; register them again."));
+    startAndInvite(setup, created);
+    return ExitCode.OK;
+  }
+
+  /// Starts the node, and prints the join command: for a person as the last output, even if the start
+  /// fails, and for a script at once.
+  private void startAndInvite(HostSetup setup, JoinToken created)
+      throws IOException, InterruptedException, AgentException {
+    var isPrinted = new AtomicBoolean();
+    Runnable invitation =
+        () -> {
+          if (!isPrinted.getAndSet(true)) {
+            printJoinCommand(setup, created);
+          }
+        };
+    if (!GlobalOptions.of(spec).isForPerson()) {
+      invitation.run();
+    }
+    try {
+      // Without a service, the node runs in this process until it is stopped.
+      setup.start(true, setup.hasService() ? () -> {} : invitation);
+    } finally {
+      invitation.run();
+    }
+  }
+
+  private void printJoinCommand(HostSetup setup, JoinToken created) {
+    setup.report(token.describe() + " To add a host, run this command on it:");
     PrintWriter out = spec.commandLine().getOut();
     out.print(
         setup.program()
@@ -115,8 +142,6 @@ public final class InitCommand implements Callable<Integer> {
             + created.text()
             + "\n");
     out.flush();
-    setup.start(true, () -> {});
-    return ExitCode.OK;
   }
 
   private int confirmMember(HostSetup setup, Optional<Config> config)

@@ -2,6 +2,9 @@ package dev.verdigris.cli.support;
 
 import dev.verdigris.admin.AdminReply;
 import dev.verdigris.admin.AdminRequest;
+import dev.verdigris.cli.output.InfoLine;
+import dev.verdigris.cli.output.Outline;
+import dev.verdigris.cli.output.PrettyJson;
 import dev.verdigris.cli.output.Terminal;
 import dev.verdigris.cli.sql.Format;
 import dev.verdigris.cli.sql.RowPrinter;
@@ -70,6 +73,20 @@ public abstract class CliCommand {
     }
   }
 
+  /// Returns the printer of informational lines for standard output.
+  ///
+  /// @param source what the prefix shows in a pipe
+  protected final InfoLine info(String source) {
+    return options().isForPerson() ? InfoLine.plain(out()) : InfoLine.logged(out(), source);
+  }
+
+  /// Returns the same for standard error.
+  protected final InfoLine infoToError(String source) {
+    return Terminal.isStandardError() && !options().isCorrosionCompat()
+        ? InfoLine.plain(err())
+        : InfoLine.logged(err(), source);
+  }
+
   protected final void printRows(List<String> columns, Stream<List<@Nullable Object>> rows) {
     RowPrinter table = Format.TABLE.printer(out(), true);
     table.columns(columns);
@@ -115,11 +132,28 @@ public abstract class CliCommand {
     }
   }
 
-  /// Sends a request to the admin socket and prints the response.
+  /// Sends a request to the admin socket and prints the response, with any values as JSON.
   ///
   /// @return whether the response contained any values
   protected final boolean send(AdminRequest request) {
-    var output = new AdminOutput(out(), err(), options().isCorrosionCompat());
+    return send(request, PrettyJson::of);
+  }
+
+  /// Does the same, but prints an [Outline] for a person.
+  protected final void send(AdminRequest request, JsonOption json) {
+    send(request, json, Outline::of);
+  }
+
+  /// @param text formats a value for a person
+  protected final void send(
+      AdminRequest request, JsonOption json, Function<@Nullable Object, String> text) {
+    send(request, !json.isSet() && options().isForPerson() ? text : PrettyJson::of);
+  }
+
+  private boolean send(AdminRequest request, Function<@Nullable Object, String> format) {
+    String source = options().programName() + "::admin";
+    var output =
+        new AdminOutput(info(source), infoToError(source), options().isCorrosionCompat(), format);
     try (AdminClient admin = target().admin()) {
       admin.ask(request.encode(), output);
     } finally {

@@ -1,5 +1,6 @@
 package dev.verdigris.cli.support;
 
+import dev.verdigris.cli.output.Terminal;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -21,6 +22,11 @@ public interface GlobalOptions {
 
   /// Returns whether the output must have the format that scripts written for Corrosion expect.
   boolean isCorrosionCompat();
+
+  /// Returns whether a person reads standard output, so that it needs no format for programs.
+  default boolean isForPerson() {
+    return Terminal.isStandardOutput() && !isCorrosionCompat();
+  }
 
   /// Returns the program name that informational lines show.
   default String programName() {

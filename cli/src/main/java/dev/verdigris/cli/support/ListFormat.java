@@ -1,6 +1,5 @@
 package dev.verdigris.cli.support;
 
-import dev.verdigris.cli.output.Terminal;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -23,9 +22,6 @@ public final class ListFormat {
     if (isTable && isJson) {
       throw new ParameterException(command.commandLine(), "Specify either --table or --json");
     }
-    return isTable
-        || (!isJson
-            && Terminal.isStandardOutput()
-            && !GlobalOptions.of(command).isCorrosionCompat());
+    return isTable || (!isJson && GlobalOptions.of(command).isForPerson());
   }
 }

@@ -88,7 +88,7 @@ public final class TemplateCommand extends CliCommand implements Callable<Intege
       return ExitCode.OK;
     }
     VerdigrisClient api = target().api();
-    var reporter = new TemplateReporter(out(), err(), options().programName(), !once);
+    var reporter = new TemplateReporter(info(options().programName()), err(), !once);
     try (var live =
         new LiveTemplates(
             template -> new HttpQuerySource(api, () -> reporter.waiting(template)), reporter)) {

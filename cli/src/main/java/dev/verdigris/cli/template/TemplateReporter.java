@@ -8,25 +8,20 @@ import java.time.Duration;
 
 /// Prints one line for each template event. This class is thread-safe.
 final class TemplateReporter implements TemplateListener {
-  private final PrintWriter out;
+  private final InfoLine out;
   private final PrintWriter err;
-  private final String program;
   private final boolean retries;
 
   /// @param retries whether a failure will be retried
-  TemplateReporter(PrintWriter out, PrintWriter err, String program, boolean retries) {
+  TemplateReporter(InfoLine out, PrintWriter err, boolean retries) {
     this.out = out;
     this.err = err;
-    this.program = program;
     this.retries = retries;
   }
 
   @Override
   public synchronized void rendered(Template template, boolean isWritten, long bytes) {
-    InfoLine.print(
-        out,
-        program,
-        template.target() + (isWritten ? " written, " + bytes + " bytes" : " is unchanged"));
+    out.print(template.target() + (isWritten ? " written, " + bytes + " bytes" : " is unchanged"));
   }
 
   @Override

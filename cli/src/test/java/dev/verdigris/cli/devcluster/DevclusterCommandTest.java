@@ -52,7 +52,7 @@ class DevclusterCommandTest {
           .as(cli.err())
           .isZero();
       awaitNote(far);
-      awaitSlowPeer(run.find("cluster members --config '(.*)'"));
+      awaitSlowPeer(run.find(" members --config '(.*)'"));
       run.stop();
     }
     Map<String, String> environment =

@@ -3,6 +3,7 @@ package dev.verdigris.cli.doctor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.admin.ProblemReply;
+import dev.verdigris.node.status.ProblemCode;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -32,10 +33,22 @@ class ProblemChecksTest {
   }
 
   @Test
+  void leavesOutAProblemOnlyIfAnotherFindingHasItsDetails() {
+    var problems =
+        List.of(ProblemReply.fromJson(Map.of("code", "disk_nearly_full", "message", "low")));
+    Finding other = Finding.notice("something else", "fix it");
+    assertThat(ProblemChecks.examine(ProblemChecks.notAmong(List.of(other), problems))).hasSize(1);
+    assertThat(
+            ProblemChecks.notAmong(
+                List.of(other.explaining(ProblemCode.DISK_NEARLY_FULL)), problems))
+        .isEmpty();
+  }
+
+  @Test
   void pointsToTheManualForARowThatTheLogCannotName() {
     var problem = ProblemReply.fromJson(Map.of("code", "row_too_large", "message", "the cause"));
     assertThat(ProblemChecks.examine(List.of(problem)).toString())
-        .contains("Large rows")
+        .contains("delete the large row on", "(docs/reference/http.md#large-rows)")
         .doesNotContain("log");
   }
 }

@@ -26,6 +26,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -106,7 +107,7 @@ class RulesTest {
   private static List<Finding> peers(
       Object stats, List<LagReply> lags, List<UnreachablePeerReply> unreached) {
     return PeerChecks.examine(
-        StatsReply.fromJson(stats), lags, unreached, new HostNames(List.of()));
+        StatsReply.fromJson(stats), lags, unreached, Set.of(), new HostNames(List.of()));
   }
 
   private static List<Finding> peers(Object stats) {
@@ -189,6 +190,7 @@ class RulesTest {
         StatsReply.fromJson(stats),
         List.of(LagReply.fromJson(BEHIND)),
         List.of(),
+        Set.of(),
         new HostNames(List.of(HostReply.fromJson(host))));
   }
 

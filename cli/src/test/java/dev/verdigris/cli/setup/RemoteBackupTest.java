@@ -100,7 +100,7 @@ class RemoteBackupTest {
   void reportsOnlyTheErrorsOfTheBackupSection() throws IOException {
     Files.delete(host.resolve("secret"));
     assertThat(init("s3://old/eu/a b.db")).isNotZero();
-    assertThat(cli.err()).contains("unusable secret file").doesNotContain("db.ddl");
+    assertThat(cli.err()).contains("specifies a secret file, but").doesNotContain("db.ddl");
   }
 
   private int init(String address) {

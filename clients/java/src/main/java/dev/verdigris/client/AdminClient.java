@@ -45,7 +45,9 @@ public final class AdminClient implements AutoCloseable {
               + path.toAbsolutePath()
               + ": "
               + failure.getMessage()
-              + "; check that the agent is running, or specify its socket with --admin-path");
+              + ("Permission denied".equals(failure.getMessage())
+                  ? ""
+                  : "; check that the agent is running, or specify its socket with --admin-path"));
     }
   }
 

@@ -767,8 +767,7 @@ public final class NodeStateMachine {
             || versionVector.get(actor).head().value() > 0;
     return isKnown
         ? Optional.empty()
-        : Optional.of(
-            "this node does not know it; `verdigris cluster membership-states` lists the members");
+        : Optional.of("this node does not know it; `verdigris members` lists the hosts");
   }
 
   /// Returns the state of tombstone GC and of member removal. The caller must not modify it.

@@ -168,7 +168,7 @@ public final class Positions implements AutoCloseable {
                 + result.replicas()
                 + " of "
                 + (replicas == ALL_LIVE ? "the live" : String.valueOf(replicas))
-                + " other nodes have confirmed it; check `verdigris cluster members`");
+                + " other nodes have confirmed it; check `verdigris members`");
       }
     } catch (StoreException unavailable) {
       throw new WaitFailedException(false, committed + unavailable.getMessage());

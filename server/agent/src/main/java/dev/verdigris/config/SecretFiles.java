@@ -79,7 +79,7 @@ final class SecretFiles {
           fileSetting.name()
               + " ("
               + fileSetting.origin()
-              + ") specifies an unusable secret file: "
+              + ") specifies a secret file, but "
               + problem.getMessage());
     }
   }

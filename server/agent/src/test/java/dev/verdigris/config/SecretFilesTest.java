@@ -73,8 +73,7 @@ class SecretFilesTest {
   void rejectsEmptyOrMultilineSecretFile(String contents, String reason) throws IOException {
     Path file = file(contents);
     assertThatThrownBy(() -> parseWith("authz.bearer-file = '" + file + "'", Map.of()))
-        .hasMessageContaining(
-            "bearer-file (verdigris.toml line 5) specifies an unusable secret file")
+        .hasMessageContaining("bearer-file (verdigris.toml line 5) specifies a secret file, but")
         .hasMessageContaining(file + " " + reason)
         .hasMessageNotContaining("s3cret");
   }

@@ -134,7 +134,7 @@ record PkiOperations(ManagedNode node, NodePki pki) {
               + nameOrId
               + " and notified the running members, but this node cannot store that yet: "
               + failure.getMessage()
-              + "; confirm it with `verdigris node list` on another node",
+              + "; confirm it with `verdigris members --role revoked` on another node",
           failure);
     }
     return "revoked " + nameOrId + "; each node disconnects it when the revocation arrives";
@@ -156,7 +156,8 @@ record PkiOperations(ManagedNode node, NodePki pki) {
           "the revoked nodes at "
               + revoked
               + " have not been declared down yet; try again in a minute. If this persists, another"
-              + " node has not received the revocation: check each with `verdigris node list`");
+              + " node has not received the revocation: check each with `verdigris members --role"
+              + " revoked`");
     }
     Set<Endpoint> unreported = pki.roster().unreported();
     if (!unreported.isEmpty()) {

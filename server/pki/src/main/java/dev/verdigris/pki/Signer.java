@@ -436,7 +436,7 @@ final class Signer {
     List<String> ids = revocations.stream().map(Revocation::id).toList();
     if (ids.isEmpty()) {
       throw new PkiException(
-          "no node has the name or ID " + nameOrId + "; see `verdigris node list`");
+          "no node has the name or ID " + nameOrId + "; see `verdigris members`");
     }
     if (ids.contains(self.id())) {
       throw new PkiException("a signer cannot revoke itself; run the command on another signer");

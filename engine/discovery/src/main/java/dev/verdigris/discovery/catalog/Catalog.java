@@ -26,7 +26,7 @@ public interface Catalog {
   String INCOMPLETE = "this node's catalog does not fit in memory; raise " + MemoryPlan.SETTING;
 
   /// The error for a topic that is not complete because of a query.
-  String NO_RESULT = "a query of discovery.sql_services has no result; see `verdigris health`";
+  String NO_RESULT = "a query of discovery.sql_services has no result; see `verdigris doctor`";
 
   /// A registered listener.
   interface Watch extends AutoCloseable {

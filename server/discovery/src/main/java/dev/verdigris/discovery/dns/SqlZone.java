@@ -37,7 +37,7 @@ final class SqlZone implements Zone, AutoCloseable {
       new Answer.Failure(
           Rcode.SERVFAIL,
           ExtendedErrorCodeOption.NOT_READY,
-          "the query of this zone has no result yet; see `verdigris health`");
+          "the query of this zone has no result yet; see `verdigris doctor`");
 
   private final DnsConfig.SqlZone config;
   private final Name origin;
