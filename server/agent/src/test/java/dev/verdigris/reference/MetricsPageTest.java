@@ -19,7 +19,7 @@ class MetricsPageTest {
   private static final Pattern EXPORTED =
       Pattern.compile("^# HELP (\\w+) (.+)\n# TYPE \\1 (\\w+)$", Pattern.MULTILINE);
 
-  /// These exist only after a garbage collection, so the page's text describes them.
+  /// These exist only after a garbage collection, so the page lists them in a table of their own.
   private static final Pattern GC_TIMES = Pattern.compile("jvm_gc_(pause|concurrent_phase_time).*");
 
   @Test
