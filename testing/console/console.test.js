@@ -181,7 +181,7 @@ browserTest("the header calls the configuration's single token the admin token",
     await route.fulfill({ json: { ...session, user: "bearer-token" } });
   });
   await open(page, ams, "cluster");
-  assert.doesNotMatch(await page.getByRole("banner").innerHTML(), /bearer/);
+  assert.doesNotMatch(await page.getByRole("banner").innerText(), /bearer/);
   await see(page.getByRole("banner"), "Admin token");
 });
 

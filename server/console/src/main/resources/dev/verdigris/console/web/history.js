@@ -140,7 +140,8 @@ function MassEvent({ changes }) {
 /** @param {Change} change */
 function describe({ service, id, node, reason, detail, between, since, after, count: changes }) {
   const summary =
-    changes > 1 && `${plural(changes, "change")} since ${dateTime(since)}, and then ${STATE_NAMES[after].toLowerCase()}: `;
+    changes > 1 &&
+    `${plural(changes, "change")} since ${dateTime(since)}, and then ${STATE_NAMES[after].toLowerCase()}: `;
   return div(
     "",
     a({ href: href("services", service) }, id === service ? id : `${service}/${id}`),

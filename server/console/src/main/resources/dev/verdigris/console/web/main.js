@@ -88,6 +88,7 @@ function Console({ session, signOut }) {
     data: () => h(DataView, { path, session, draft, setDraft }),
     activity: () => h(ActivityView, { session }),
   }[view]();
+  const user = session.user === ADMIN_TOKEN_USER ? "Admin token" : session.user;
   return div(
     "",
     button({ class: "skip", onClick: () => document.querySelector("main")?.focus() }, "Skip to content"),
@@ -105,11 +106,10 @@ function Console({ session, signOut }) {
         status.error ? badge("critical", "Disconnected") : status.data && healthBadges(status.data),
         h(ThemeButton, {}),
         token.get() && [
-          session.user === ADMIN_TOKEN_USER
-            ? span("user", "Admin token")
-            : [span({ class: "user", title: session.user }, session.user), chip(session.role)],
+          span({ class: "user", title: user }, user),
+          session.user !== ADMIN_TOKEN_USER && chip(session.role),
           button(
-            { class: "plain", "aria-label": "Sign out", title: "Sign out", onClick: signOut },
+            { class: "plain", "aria-label": "Sign out", title: `Sign out ${user}`, onClick: signOut },
             icon("exit"),
           ),
         ],
