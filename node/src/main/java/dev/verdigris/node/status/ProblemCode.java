@@ -198,7 +198,8 @@ public enum ProblemCode {
 
   UDP_BLOCKED(
       false,
-      "Peers respond only over TCP. The message lists up to ten of them.",
+      "Peers respond only over TCP, because UDP is blocked or the path's MTU is below 1,228 bytes."
+          + " The message lists up to ten of them.",
       "[Allow UDP](../operations/production.md#ports-and-firewall-rules) to the gossip port,"
           + " and its responses, between the hosts. The nodes then return to UDP automatically."),
 

@@ -82,9 +82,9 @@ public enum BasicCommand implements AdminCommand {
   /// See [SyncStateReply].
   SYNC_STATE("Sync", "Generate"),
   /// `{versions, seconds, actors, peers}` for the missing versions, then
-  /// `{actor_id, versions, seconds}` for each actor. `seconds` counts from when a version first
-  /// went missing. During a sync, it counts from when the last received version was written, if
-  /// that is earlier.
+  /// `{actor_id, versions, seconds}` for each actor. `seconds` is the age of the oldest missing
+  /// version. It counts from when this node learned of that version or, if that is earlier, from
+  /// the commit of the version that sync fetched last.
   SYNC_LAG("Sync", "Lag"),
   /// Compares the version vector in memory with the stored one:
   /// `{ok, in_memory_actors, db_actors, value_mismatch_actors, only_in_memory_actors, only_in_db_actors}`.
