@@ -73,7 +73,8 @@ public enum BasicCommand implements AdminCommand {
   CONFIRM_MEMBERS("Cluster", "ConfirmMembers"),
   /// The summary from `{"Sync":"Lag"}`. Then, for each active peer,
   /// `{id, addr, versions, seconds, told_seconds_ago}`: how many of this node's versions it lacked
-  /// at its last report, and for how long. Null before its first report.
+  /// at its last report, and for how long it has been seen to lack the same ones.
+  /// Null before its first report.
   CLUSTER_LAG("Cluster", "Lag"),
   /// For each unreachable peer, `{addr, why, seconds}`. `addr` is the name if it does not resolve.
   UNREACHABLE_PEERS("Cluster", "Unreached"),
