@@ -199,13 +199,14 @@ final class PeerChecks {
 
   private void checkOwnLag(long peers, LagReply.Total ownLag) {
     if (ownLag.versions() > 0 && ownLag.seconds() >= BEHIND_SECONDS_MIN) {
-      findings.add(
+      // It comes first, because a full link also makes peers look unreachable or slow.
+      findings.addFirst(
           Finding.fault(
                   "this node is behind: "
                       + ownLag.versions()
                       + " versions from "
-                      + ownLag.actors()
-                      + " actors have been missing for "
+                      + Finding.count(ownLag.actors(), "writer", "writers")
+                      + " have been missing for "
                       + Math.round(ownLag.seconds())
                       + " s",
                   peers == 0

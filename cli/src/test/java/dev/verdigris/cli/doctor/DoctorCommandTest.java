@@ -3,6 +3,7 @@ package dev.verdigris.cli.doctor;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.verdigris.io.ReservedPort;
 import dev.verdigris.agent.Agent;
 import dev.verdigris.cli.Cli;
 import dev.verdigris.config.Config;
@@ -139,6 +140,31 @@ class DoctorCommandTest {
             .toArray(String[]::new);
     assertThat(cli.execute(arguments)).as(cli.out() + cli.err()).isZero();
     return cli.out();
+  }
+
+  @Test
+  void unreachableBackupStoreIsNotReportedAsAStoppedNode() throws Exception {
+    String store =
+        """
+        backup.s3.bucket = 'b'
+        backup.s3.endpoint = 'http://127.0.0.1:%d'
+        backup.s3.access_key_id = 'id'
+        backup.s3.secret_access_key = 'secret'
+        """
+            .formatted(ReservedPort.reserve().number());
+    agent.close();
+    writeConfig("127.0.0.1:" + ReservedPort.reserve().number(), "first");
+    Files.writeString(config, Files.readString(config) + store);
+    agent = Agent.start(Config.load(config, Map.of()));
+    var cli = new Cli();
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(
+            () -> {
+              cli.execute("doctor", "--config", config.toString());
+              return cli.out().contains("cannot list the backups") || cli.out().contains("socket");
+            });
+    assertThat(cli.out()).contains("cannot list the backups").doesNotContain("start the node");
   }
 
   @Test
