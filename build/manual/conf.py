@@ -7,10 +7,10 @@ sys.path.insert(0, str(Path(__file__).parent))
 
 project = html_title = "Verdigris"
 root_doc = "README"
-extensions = ["myst_parser", "repository_pages", "search_sections"]
+extensions = ["myst_parser", "redirects", "repository_pages", "search_sections"]
 source_suffix = {".md": "markdown"}
 exclude_patterns = [".*", "target", "**/target", "**/node_modules", "**/src"]
-# Only the pages that docs/README.md lists are in the navigation. Examples may have placeholders.
+# Only the pages that an index lists are in the navigation. Examples may have placeholders.
 suppress_warnings = ["toc.not_included", "misc.highlighting_failure"]
 
 myst_heading_anchors = 6

@@ -12,12 +12,15 @@ from sphinx.util.docutils import SphinxDirective
 
 LINK = re.compile(r"\[([^\[\]]+)]\(([^():#\s]+)\)")
 PROSE_LENGTH_MIN = 60
+USER_INDEX = "docs/README"
+MAINTAINER_INDEX = "docs/internals/README"
 
 
 def setup(app: Sphinx) -> None:
     app.add_directive("mermaid", Diagram)
     app.connect("source-read", adapt_source)
     app.connect("doctree-read", mark_prose_cells)
+    app.connect("doctree-read", mark_pictures, priority=100)  # before Sphinx rewrites the addresses
     app.connect("html-page-context", load_mermaid)
 
 
@@ -45,11 +48,20 @@ def mark_prose_cells(_app: Sphinx, tree: nodes.document) -> None:
             cell["classes"].append("prose")
 
 
+def mark_pictures(_app: Sphinx, tree: nodes.document) -> None:
+    """The pictures in docs/pictures fit a phone, unlike the wide charts."""
+    for image in tree.findall(nodes.image):
+        if "/pictures/" in image["uri"]:
+            image["classes"].append("picture")
+
+
 def adapt_source(app: Sphinx, page: str, source: list[str]) -> None:
     directory = Path(app.srcdir, page).parent
     source[0] = LINK.sub(lambda link: adapt_link(directory, link), source[0])
     if page == app.config.root_doc:
-        source[0] += navigation(Path(app.srcdir, "docs/README.md").read_text(encoding="utf-8"))
+        source[0] += navigation(app)
+    elif page == MAINTAINER_INDEX:  # Its pages are folded into one entry of the navigation.
+        source[0] += table_of_contents(linked_pages(page, source[0]))
 
 
 def adapt_link(directory: Path, link: re.Match[str]) -> str:
@@ -60,17 +72,20 @@ def adapt_link(directory: Path, link: re.Match[str]) -> str:
     return text if (directory / target).is_dir() else link[0]
 
 
-def navigation(contents: str) -> str:
-    """Returns a table of contents for each section of the manual's first page."""
-    listed: set[str] = set()
-    tables = ""
-    for section in contents.split("\n## ")[1:]:
-        title, _, body = section.partition("\n")
-        tables += f"\n```{{toctree}}\n:hidden:\n:caption: {title}\n\n"
-        for _, target in LINK.findall(body):
-            page = posixpath.normpath(f"docs/{target}")
-            if page not in listed:
-                listed.add(page)
-                tables += f"{page}\n"
-        tables += "```\n"
-    return tables
+def navigation(app: Sphinx) -> str:
+    """Returns a table of contents for each section of the user's index."""
+    sections = Path(app.srcdir, f"{USER_INDEX}.md").read_text(encoding="utf-8").split("\n## ")[1:]
+    return "".join(
+        table_of_contents(linked_pages(USER_INDEX, body), f":caption: {title}")
+        for title, _, body in (section.partition("\n") for section in sections)
+    )
+
+
+def linked_pages(index: str, text: str) -> list[str]:
+    """A link with a fragment does not add its page to the navigation."""
+    directory = posixpath.dirname(index)
+    return [posixpath.normpath(f"/{directory}/{target}") for _, target in LINK.findall(text)]
+
+
+def table_of_contents(pages: list[str], option: str = "") -> str:
+    return "\n".join(["", "```{toctree}", ":hidden:", option, "", *pages, "```", ""])

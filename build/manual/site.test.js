@@ -48,10 +48,10 @@ pageTest("a search from the sidebar leads to the section", "docs/guides/dns.html
 pageTest("tasks, ports, options, keys and problems are among the first results", "search.html", async (page) => {
   for (const [query, expected] of [
     ["how do I remove a node", "operations/cluster.html#remove-a-node"],
-    ["8787", "operations/production.html#ports-and-firewall-rules"],
+    ["8787", "production/hosts.html#open-the-ports"],
     ["--skip-down", "operations/verify.html#"],
     ["perf.apply_queue_timeout", "reference/configuration.html#perf"],
-    ["inbound_blocked", "operations/monitoring.html#problems"],
+    ["inbound_blocked", "reference/problems.html"],
     ["rollback upgrade", "operations/upgrade.html#downgrade-a-node"],
     ["downgarde", "operations/upgrade.html#downgrade-a-node"],
   ]) {
@@ -64,9 +64,42 @@ pageTest("an operator's own words lead to one of the first three results", "sear
     ["restore deleted key", "guides/kv.html#recover-deleted-keys"],
     ["dead host rows", "guides/routing.html#delete-the-rows-of-hosts-that-are-gone"],
     ["list nodes status", "operations/cluster.html#list-the-hosts"],
+    ["backup", "production/backups.html"],
     ["NXDOMAIN", "guides/dns.html#if-a-lookup-returns-nxdomain"],
   ]) {
     await assertFound(page, query, expected, 3);
+  }
+});
+
+pageTest("the search separates the pages for maintainers", "search.html?q=tombstone", async (page) => {
+  const found = (directory) => page.locator(`#results a[href^="docs/${directory}/"]`).count();
+  assert.ok((await found("operations")) > 0);
+  assert.equal(await found("design"), 0);
+
+  await page.getByLabel("Search the pages for maintainers").check();
+  await page.reload();
+  assert.equal(await found("operations"), 0);
+  assert.ok((await found("design")) > 0);
+});
+
+pageTest("the sidebar shows design pages only to maintainers", "docs/production/hosts.html", async (page) => {
+  const shown = page.locator('.sidebar-tree a[href*="design/"]:visible');
+  assert.equal(await shown.count(), 0);
+
+  await page.locator(".sidebar-tree").getByRole("link", { name: "For maintainers" }).click();
+  await page.waitForURL(/internals\/README/);
+  assert.ok((await shown.count()) > 0);
+});
+
+pageTest("moved pages and sections redirect", "index.html", async (page) => {
+  for (const [old, current] of [
+    ["getting-started/tutorial.html", "production/hosts.html"],
+    ["operations/threat-model.html#defenses", "reference/threat-model.html#defenses"],
+    ["operations/production.html#ports-and-firewall-rules", "reference/network.html#ports"],
+    ["operations/upgrade.html#upgrade-from-050", "reference/older-releases.html#upgrade-from-050"],
+  ]) {
+    await page.evaluate((url) => location.assign(url), new URL(`docs/${old}`, SITE).href);
+    await page.waitForURL(new URL(`docs/${current}`, SITE).href);
   }
 });
 
@@ -90,6 +123,12 @@ pageTest("a table stays readable on a phone", "docs/reference/configuration.html
   await page.setViewportSize(PHONE);
   assert.ok((await page.locator("#perf td:last-child").first().boundingBox()).width > 200);
   assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), PHONE.width);
+});
+
+pageTest("a picture fits a phone", "docs/concepts/how-it-works.html", async (page) => {
+  await page.setViewportSize(PHONE);
+  const { x, width } = await page.locator("article img").first().boundingBox();
+  assert.ok(width > 300 && x + width <= PHONE.width, `it spans ${width} px from ${x}`);
 });
 
 pageTest("a diagram stays readable on a phone", "ARCHITECTURE.html", async (page) => {

@@ -132,21 +132,23 @@ def test_sql_zone_of_the_manual_follows_writes_at_another_node(own_cluster: Clus
         config.write(manual.example("guides/dns.md", "toml", {}))
     await_equal(lambda: dig(reader.dns_port, "shop.internal").status, "SERVFAIL")
 
-    execute(manual.example("guides/dns.md", "sql", {}))
+    execute(manual.example("production/routing.md", "sql", {}))
     execute(
-        "INSERT INTO machines VALUES ('1', 'shop', 'ams', '127.0.0.2', 'first', 'running'),"
-        " ('2', 'shop', 'syd', '127.0.0.3', 'second', 'running')"
+        "INSERT INTO machines VALUES ('first', '1', 'shop', '127.0.0.2', 80, NULL),"
+        " ('second', '2', 'shop', '127.0.0.3', 80, NULL),"
+        " ('second', '3', 'blog', '127.0.0.4', 80, NULL),"
+        " ('unknown', '4', 'shop', '127.0.0.5', 80, NULL)"
     )
     await_answers(reader.dns_port, ["A 127.0.0.2", "A 127.0.0.3"], "shop.internal")
-    await_answers(reader.dns_port, ["A 127.0.0.3"], "syd.shop.internal")
+    await_answers(reader.dns_port, ["A 127.0.0.4"], "blog.internal")
 
     writer.write("agent/maintenance?enable=true")
     await_answers(reader.dns_port, ["A 127.0.0.3"], "shop.internal")
     writer.write("agent/maintenance?enable=false")
 
-    execute("UPDATE machines SET state = 'stopped' WHERE id = '2'")
+    execute("UPDATE machines SET boot_id = 'earlier' WHERE host = 'second'")
     await_answers(reader.dns_port, ["A 127.0.0.2"], "shop.internal")
-    await_equal(lambda: dig(reader.dns_port, "syd.shop.internal").status, "NXDOMAIN")
+    await_equal(lambda: dig(reader.dns_port, "blog.internal").status, "NXDOMAIN")
 
 
 def test_coredns_forwards_the_current_answer(cluster: Cluster, tmp_path: Path) -> None:

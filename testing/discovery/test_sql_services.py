@@ -18,9 +18,7 @@ from harness.web import Backend, request
 
 pytestmark = pytest.mark.verdigris_only
 
-SCHEMA = """CREATE TABLE machines (
-  id TEXT NOT NULL PRIMARY KEY, app TEXT, host TEXT, ip TEXT, port INTEGER,
-  state TEXT NOT NULL DEFAULT 'running')"""
+SCHEMA = manual.example("production/routing.md", "sql", {})
 
 
 class Host:
@@ -33,15 +31,15 @@ class Host:
         self._settings = agent.config.read_text()
         self.configure()
 
-    def configure(self, state: str = "state") -> None:
-        condition = {"WHERE state =": f"WHERE {state} ="}
+    def configure(self, where: str = "true") -> None:
+        condition = {"FROM machines": f"FROM machines WHERE {where}"}
         query = manual.example("reference/discovery.md", "toml", condition)
         self.agent.config.write_text(self._settings + query)
         self.node.run("reload")
 
     def add_machine(self, name: str, port: int, ip: str = "127.0.0.1") -> None:
         self.node.execute(
-            "INSERT INTO machines (id, app, host, ip, port)"
+            "INSERT INTO machines (id, app, host, address, port)"
             f" VALUES ('{name}', 'web', '{self.agent.name}', '{ip}', {port})"
         )
 
@@ -98,17 +96,17 @@ def test_envoy_traefik_and_dig_follow_rows_and_their_hosts(
         proxy.agent.register("web", Port=c.port)
         await_routes(a=a.port, b=b.port, c=c.port)
 
-        worker.node.execute("UPDATE machines SET state = 'stopped' WHERE id = 'a'")
+        worker.node.execute("DELETE FROM machines WHERE id = 'a'")
         await_routes(b=b.port, c=c.port)
 
         worker.agent.write("agent/maintenance?enable=true")
         await_routes(c=c.port)
         worker.agent.write("agent/maintenance?enable=false")
-        worker.node.execute("UPDATE machines SET state = 'running'")
+        worker.add_machine("a", a.port)
         await_routes(a=a.port, b=b.port, c=c.port)
 
         # The proxies keep their routes while the query fails.
-        proxy.configure(state="json(state)")
+        proxy.configure(where="json(app)")
         await_equal(lambda: proxy.dig_status("web"), "SERVFAIL")
         assert proxy.agent.get("health/service/web").status == 503
         assert responders(envoy_port) == responders(traefik_port) == {"a", "b", "c"}

@@ -1,4 +1,4 @@
-"""Nodes behind firewalls; see docs/operations/cluster.md."""
+"""Nodes behind firewalls; see docs/reference/network.md."""
 
 import subprocess
 from functools import partial

@@ -1,4 +1,4 @@
-"""A database belongs to one cluster; see docs/operations/recovery.md."""
+"""A database belongs to one cluster; see docs/reference/recovery.md."""
 
 import shutil
 from collections.abc import Iterator

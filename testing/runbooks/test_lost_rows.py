@@ -1,4 +1,4 @@
-"""Runs the statements of docs/operations/recovery.md on rows that an earlier release has lost."""
+"""Runs the statements of docs/reference/older-releases.md on rows that 0.5.0 has lost."""
 
 import re
 import shlex
@@ -11,7 +11,7 @@ from harness.cluster import Cluster
 from harness.host import Host
 from harness.waiting import await_equal
 
-MANUAL = launchers.REPOSITORY / "docs/operations/recovery.md"
+MANUAL = launchers.REPOSITORY / "docs/reference/older-releases.md"
 HEADING = "## Recover rows that a constraint action removed"
 TASKS = "SELECT id, project, owner, title FROM tasks ORDER BY id"
 INTENDED = [

@@ -20,30 +20,22 @@ from harness.waiting import await_equal, await_true
 from harness.web import Backend, request
 
 GUIDE = "guides/routing.md"
+PATH = "production/routing.md"
 EXAMPLE = launchers.REPOSITORY / "examples/fleet"
 FIREWALL = "table inet faults {{ chain input {{ type filter hook input priority 0; {}; }}; }}"
 
 Machine = dict[str, object]
 
 
-@pytest.mark.parametrize(
-    ("file", "language", "index"),
-    [
-        ("schema.sql", "sql", 0),
-        ("publish.sql", "sql", 1),
-        ("routes.sql", "sql", 2),
-        ("routes.rhai", "rhai", 0),
-    ],
-)
-def test_guide_shows_the_file_of_the_example(file: str, language: str, index: int) -> None:
-    assert manual.example(GUIDE, language, {}, index) == (EXAMPLE / file).read_text()
+def test_guide_shows_the_query_of_the_example() -> None:
+    assert manual.example(GUIDE, "sql", {}) == (EXAMPLE / "routes.sql").read_text()
 
 
 def test_both_templates_choose_the_same_machines() -> None:
     nginx, haproxy = ((EXAMPLE / f"routes{each}.rhai").read_text() for each in ("", "-haproxy"))
     choice = nginx[: nginx.index("server_names_hash")]
 
-    assert haproxy == choice + manual.example(GUIDE, "rhai", {}, 1)
+    assert haproxy == choice + manual.example(GUIDE, "rhai", {})
 
 
 @pytest.mark.parametrize("proxy", ["nginx", pytest.param("haproxy", marks=pytest.mark.slow)])
@@ -68,8 +60,8 @@ def test_recipes(cluster: Cluster) -> None:
     a, b, c = cluster.create("a", "b", "c", prepare=add_schema)
     with a.config.open("a") as config:
         paths = {"/etc/verdigris": EXAMPLE, "/etc/nginx/conf.d": a.directory}
-        config.write(manual.example(GUIDE, "toml", {**paths, "systemctl": "true"}))
-        config.write(manual.example(GUIDE, "toml", {}, -2))
+        config.write(manual.example(PATH, "toml", {**paths, "systemctl": "true"}))
+        config.write(manual.example(GUIDE, "toml", {}, -1))
     check_publishing(cluster, b)
 
     with ExitStack() as stack:
@@ -157,7 +149,7 @@ class Router(Process):
     """The guide's proxy, as the user that the guide creates."""
 
     def __init__(self, host: Host) -> None:
-        add_user = manual.example(GUIDE, "sh", {}, 2).splitlines()[0]
+        add_user = manual.example(GUIDE, "sh", {}, 1).splitlines()[0]
         token = re.findall(r"verdigris_[\w-]{20,}", host.run(*shlex.split(add_user)[1:]))[0]
         await_true("the user", lambda: host.accepts(token))
         self._port = reserve_port()

@@ -1,4 +1,4 @@
-"""Whatever the table of docs/guides/routing.md holds, its templates give a valid configuration."""
+"""Whatever the table of docs/production/routing.md holds, its templates give a valid file."""
 
 import json
 import random

@@ -1,4 +1,4 @@
-"""docs/guides/regions.md: split a running cluster."""
+"""docs/reference/regions.md: split a running cluster."""
 
 import shutil
 from functools import partial

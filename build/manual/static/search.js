@@ -11,8 +11,11 @@ const TOKEN = /[\p{L}\p{N}]+(?:[-_]+[\p{L}\p{N}]+)*/gu;
 const STOP_WORDS = new Set(["a", "an", "do", "how", "i", "is", "my", "of", "the", "to", "what"]);
 /** Stems that are indexed as another, because readers cannot know which word the manual uses. */
 const SYNONYMS = new Map([["recov", "restor"]]);
-/** The changelog and the pages for contributors rank below those for users. */
-const SECONDARY_PAGES = /^(docs\/(design|internals)\/|testing\/|ARCHITECTURE|CHANGELOG|CONTRIBUTING)/;
+/** These pages are searched separately from the user's manual. */
+const MAINTAINER_PAGES =
+  /^(docs\/(design\/|internals\/|vocabulary)|bench\/|testing\/|clients\/conformance\/|ARCHITECTURE|CONTRIBUTING)/;
+/** These pages are about earlier releases, and rank last. */
+const HISTORY_PAGES = /^(CHANGELOG|docs\/reference\/older-releases)/;
 
 const stemmer = new Stemmer();
 /** @type {Map<string, string>} */
@@ -26,24 +29,32 @@ const index = new MiniSearch({
   processTerm: stem,
   searchOptions: {
     boost: { heading: 3, page: 1.5 },
-    boostDocument: (url) => (SECONDARY_PAGES.test(url) ? 0.3 : 1),
+    boostDocument: (url) => (HISTORY_PAGES.test(url) ? 0.3 : url.startsWith("docs/reference/") ? 0.6 : 1),
     prefix: (term, position, terms) => term.length > 2 && position === terms.length - 1,
   },
 });
 index.addAll(SECTIONS);
 
 const input = /** @type {HTMLInputElement} */ (document.getElementById("query"));
-input.value = new URLSearchParams(location.search).get("q") ?? "";
-input.addEventListener("input", () => {
-  history.replaceState(null, "", `?${new URLSearchParams({ q: input.value })}`);
-  showResults(input.value);
+const scope = /** @type {HTMLInputElement} */ (document.querySelector("#scope input"));
+const parameters = new URLSearchParams(location.search);
+input.value = parameters.get("q") ?? "";
+scope.checked = parameters.has("maintainers");
+input.form?.addEventListener("input", () => {
+  const current = new URLSearchParams({ q: input.value, ...(scope.checked && { maintainers: "on" }) });
+  history.replaceState(null, "", `?${current}`);
+  showResults(input.value, scope.checked);
 });
-showResults(input.value);
+showResults(input.value, scope.checked);
 
-/** @param {string} query */
-function showResults(query) {
-  const complete = index.search(query, { tokenize, combineWith: "AND" });
-  const results = complete.length > 0 ? complete : index.search(query, { fuzzy: 0.2 });
+/**
+ * @param {string} query
+ * @param {boolean} isForMaintainers
+ */
+function showResults(query, isForMaintainers) {
+  const filter = (/** @type {{ id: string }} */ { id }) => MAINTAINER_PAGES.test(id) === isForMaintainers;
+  const complete = index.search(query, { filter, tokenize, combineWith: "AND" });
+  const results = complete.length > 0 ? complete : index.search(query, { filter, fuzzy: 0.2 });
   const shown = results.slice(0, RESULTS_MAX);
   let count = `Showing ${shown.length} of ${results.length} ${complete.length > 0 ? "" : "partial "}matches.`;
   if (results.length === 0) count = query.trim() ? "No section matches." : "";

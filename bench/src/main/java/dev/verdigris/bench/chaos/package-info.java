@@ -1,5 +1,5 @@
 /// Runs a cluster of real processes under load and faults, and checks the guarantees of
-/// `docs/concepts/consistency.md`. Start with `Chaos`, which alternates rounds of `Fault`s with
+/// `docs/reference/guarantees.md`. Start with `Chaos`, which alternates rounds of `Fault`s with
 /// checks by `ConvergenceCheck`.
 ///
 /// The calling thread owns the nodes and injects the faults. Each node has a `Client` thread and a

@@ -13,7 +13,7 @@ public enum ProblemCode {
       "A query, a write or the background scan found a damaged page.",
       "Check the disk. Then stop the node, move its database away and start it again, so that"
           + " it syncs from its peers, or [restore a"
-          + " backup](../operations/recovery.md#failed-fsync-or-corrupt-database)."),
+          + " backup](../operations/recovery.md#corrupt-database)."),
   DIVERGENCE(
       true,
       "Rows differ from a peer's although both nodes have applied the same transactions, and"
@@ -61,7 +61,7 @@ public enum ProblemCode {
       "The node lacks deletes whose tombstones a peer has collected, so that peer does not"
           + " accept its changes.",
       "Wait for the [automatic"
-          + " recovery](../operations/tombstones.md#when-a-host-returns-after-the-retention). If"
+          + " recovery](replication.md#when-a-host-returns-after-the-retention). If"
           + " the problem lasts, check the log."),
 
   DUPLICATE_ACTOR(
@@ -192,7 +192,7 @@ public enum ProblemCode {
       false,
       "This node can connect to peers that cannot connect to it. The message has its address"
           + " and port, and up to ten of the peers.",
-      "[Open that port](../operations/cluster.md#if-incoming-connections-are-blocked) in the"
+      "[Open that port](network.md#if-incoming-connections-are-blocked) in the"
           + " firewalls between the hosts, or correct `gossip.external_addr` if peers must use"
           + " another address."),
 
@@ -200,7 +200,7 @@ public enum ProblemCode {
       false,
       "Peers respond only over TCP, because UDP is blocked or the path's MTU is below 1,228 bytes."
           + " The message lists up to ten of them.",
-      "[Allow UDP](../operations/production.md#ports-and-firewall-rules) to the gossip port,"
+      "[Allow UDP](network.md#ports) to the gossip port,"
           + " and its responses, between the hosts. The nodes then return to UDP automatically."),
 
   NOT_CAUGHT_UP(

@@ -4,7 +4,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Request `{"ApplyActions":{"table":T,"dry_run":false}}`:
-/// [Applies pending actions](../guides/constraints.md#apply-pending-actions), of all tables if
+/// [Applies pending actions](schema.md#apply-pending-actions), of all tables if
 /// `table` is null or absent. Returns a list of `{table, columns, action, pending, applied}`, one
 /// for each constraint.
 ///

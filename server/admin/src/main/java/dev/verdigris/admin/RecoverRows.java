@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// twice per second, then
 /// `{table, dry_run, selected, inserted, updated, unchanged, ignored_columns, new_columns}`. With
 /// `"only_missing":true`, existing rows keep their values. `"dropped":IDENTITY` reads
-/// [a dropped table](../operations/recovery.md#recover-a-table-that-a-migration-has-lost). Closing
+/// [a dropped table](recovery.md#recover-a-table-that-a-migration-has-lost). Closing
 /// the connection cancels it.
 ///
 /// See [Progress] and [Result].

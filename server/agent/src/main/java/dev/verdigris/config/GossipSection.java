@@ -94,7 +94,7 @@ final class GossipSection implements Section<Gossip> {
           .orElse(true)
           .describe(
               "Also listen on TCP, for peers that [cannot get through over"
-                  + " UDP](../operations/cluster.md#if-udp-is-blocked). If the port is in use when"
+                  + " UDP](network.md#if-udp-is-blocked). If the port is in use when"
                   + " the node starts, the node listens only on UDP. Set `false` to leave the port"
                   + " to a program that starts later.");
 

@@ -29,15 +29,30 @@ final class LinkChecker {
   static List<String> brokenLinks(Path root) throws IOException {
     var broken = new ArrayList<String>();
     for (Path page : Repository.files(root, ".md")) {
-      String prose = CODE_SPAN.matcher(withoutCodeBlocks(root.resolve(page))).replaceAll("");
-      for (MatchResult link : TARGET.matcher(prose).results().toList()) {
-        String target = link.group(1) != null ? link.group(1) : link.group(2);
-        if (!URL.matcher(target).matches() && !exists(root.resolve(page), target)) {
+      for (String target : relativeTargets(root.resolve(page))) {
+        if (!exists(root.resolve(page), target)) {
           broken.add(page + " -> " + target);
         }
       }
     }
     return broken;
+  }
+
+  /// Returns the files to which a page links as a whole.
+  static List<Path> linkedFiles(Path page) throws IOException {
+    return relativeTargets(page).stream()
+        .map(target -> page.resolveSibling(target).normalize())
+        .toList();
+  }
+
+  private static List<String> relativeTargets(Path page) throws IOException {
+    String prose = CODE_SPAN.matcher(withoutCodeBlocks(page)).replaceAll("");
+    return TARGET
+        .matcher(prose)
+        .results()
+        .map(link -> link.group(1) != null ? link.group(1) : link.group(2))
+        .filter(target -> !URL.matcher(target).matches())
+        .toList();
   }
 
   private static boolean exists(Path page, String target) throws IOException {

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -21,14 +22,15 @@ class LinksTest {
   }
 
   @Test
-  void indexLinksToEveryPageOfTheManual() throws IOException {
+  void anIndexLinksToEveryPageOfTheManual() throws IOException {
     Path docs = Repository.ROOT.resolve("docs");
-    String index = Files.readString(docs.resolve("README.md"));
+    var listed = new HashSet<>(LinkChecker.linkedFiles(docs.resolve("README.md")));
+    listed.addAll(LinkChecker.linkedFiles(docs.resolve("internals/README.md")));
     assertThat(Repository.files(docs, ".md"))
         .filteredOn(page -> !page.endsWith("README.md"))
         .isNotEmpty()
-        .filteredOn(page -> !index.contains("](" + page + ")"))
-        .as("pages that docs/README.md does not list")
+        .filteredOn(page -> !listed.contains(docs.resolve(page)))
+        .as("pages that neither docs/README.md nor docs/internals/README.md lists")
         .isEmpty();
   }
 

@@ -20,7 +20,7 @@ import java.util.List;
 /// The `[backup]` configuration section, which schedules automatic backups.
 public final class BackupSection implements ComponentType<BackupConfig> {
   /// Request `{"Backups":"Unmanaged"}`: `{count, names}`: the backups at the destination that
-  /// [no node will delete](../operations/backup.md#retention), with up to 1,000 names. Fails if
+  /// [no node will delete](recovery.md#retention-of-backups), with up to 1,000 names. Fails if
   /// listing them takes more than 5 s.
   public static final AdminRequest UNMANAGED = AdminRequest.named("Backups", "Unmanaged");
 
@@ -60,7 +60,7 @@ public final class BackupSection implements ComponentType<BackupConfig> {
           .reloadable()
           .describe(
               "Number of its own backups that each node"
-                  + " [keeps](../operations/backup.md#retention).");
+                  + " [keeps](recovery.md#retention-of-backups).");
 
   private static final Key<String> BUCKET =
       Key.of("backup.s3.bucket", Types.TEXT)
