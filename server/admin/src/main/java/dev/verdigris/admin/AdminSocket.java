@@ -299,13 +299,11 @@ public final class AdminSocket implements AutoCloseable {
         }
       }
       return false;
-    } catch (IOException disconnected) {
-      throw disconnected;
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       sendError(client, "the node is stopping");
     } catch (Exception failure) {
-      sendError(client, FailureReason.of(failure));
+      sendError(client, FailureReason.of(failure)); // throws if the client has disconnected
     } finally {
       commands.readLock().unlock();
     }
