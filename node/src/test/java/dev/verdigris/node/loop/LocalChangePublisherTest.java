@@ -134,14 +134,16 @@ class LocalChangePublisherTest {
 
   @Test
   void broadcastsSmallVersionWithoutReadingItBack() throws Exception {
-    var publisher = new LocalChangePublisher(new AtomicReference<>(), inbox); // no store
     ActorId self = new ActorId(0, 1);
     var seqs = SeqRange.upTo(new Seq(0));
     var chunk =
         new Changeset.Full(self, new DbVersion(1), List.of(), seqs, seqs.last(), new Timestamp(1));
-    publisher.committed(
-        new Commit(
-            ActorVersions.EMPTY, chunk.version(), chunk.lastSeq(), chunk.timestamp(), chunk));
+    try (Store withoutThatVersion = open()) {
+      new LocalChangePublisher(new AtomicReference<>(withoutThatVersion), inbox)
+          .committed(
+              new Commit(
+                  ActorVersions.EMPTY, chunk.version(), chunk.lastSeq(), chunk.timestamp(), chunk));
+    }
     assertThat(input()).isEqualTo(new Input.Committed(ActorVersions.EMPTY, List.of(chunk)));
   }
 
