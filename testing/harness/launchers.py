@@ -14,6 +14,7 @@ COMMITS = {
     "0.4.0": "fdd6cdf7",
     "0.5.0": "8120124e",
     "0.6.0": "b81087c8",
+    "0.7.0": "87655a91",
 }
 PREVIOUS_VERSION = list(COMMITS)[-1]
 

@@ -120,11 +120,17 @@ def test_previous_release_opens_data_that_new_features_have_used(cluster: Cluste
     await_equal(partial(host.column, ROUTABLE), ["a"])
     host.consul("PUT", "/v1/kv/kept", b"kept").ok()
     put_and_delete("early")
+    put_and_delete("leaked")
+    await_true("the deleted key", lambda: "leaked" in host.run("kv", "list", "--deleted"))
+    host.run("kv", "erase", "leaked")
+    host.execute("CREATE TABLE dropped (id INTEGER PRIMARY KEY)", "INSERT INTO dropped VALUES (1)")
+    host.execute("DROP TABLE dropped")
     await_true("the request in the history", lambda: "early" in requests())
 
     switch(cluster, host, launchers.previous())
     assert host.run("kv", "get", "kept").strip() == "kept"
     assert "web" in host.run("service", "history")
+    await_equal(partial(host.column, ROUTABLE), ["a"])
     put_and_delete("late")
     host.run("db", "check")
 
@@ -133,7 +139,9 @@ def test_previous_release_opens_data_that_new_features_have_used(cluster: Cluste
     assert "early" in requests()
     deleted = host.run("kv", "list", "--deleted")
     assert "early" in deleted
-    assert "late" not in deleted
+    assert "late" in deleted
+    assert "leaked" not in deleted
+    assert host.column("SELECT count(boot_id) FROM verdigris_hosts") == [1]
     host.run("kv", "recover", "early")
     assert host.run("kv", "get", "early").strip() == "value"
     host.run("db", "check")
@@ -152,7 +160,7 @@ def test_peer_of_0_5_0_is_reported_until_it_is_upgraded(cluster: Cluster) -> Non
     a.stop()
     a.launcher = launchers.current()
     a.start()
-    message = f"upgrade them to 0.6.0 first: [{b.address}]"
+    message = f"upgrade them to 0.7.0 first: [{b.address}]"
     await_true(message, lambda: any(message in each["message"] for each in a.health()["problems"]))
     await_true("the warning", lambda: message in a.log.read_text())
 

@@ -147,12 +147,10 @@ public final class Chaos {
     convergence.await(nodes, settings.previousRelease() == null);
   }
 
-  /// Upgrades one node after another under load. The token client does not run yet, because release
-  /// 0.6.0 can serve it older values.
+  /// Upgrades one node after another under load.
   private void runUpgradeRound() throws IOException, InterruptedException {
     round++;
-    nodes.forEach(this::startClient);
-    serialClient.start();
+    startAllClients();
     for (ChaosNode node : nodes) {
       injector.runFor(5, 8);
       progress.accept("round " + round + ": upgrade " + node.name());
