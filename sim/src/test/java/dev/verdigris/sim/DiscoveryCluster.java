@@ -86,8 +86,8 @@ final class DiscoveryCluster implements SimObserver, BugInjection, AutoCloseable
 
   long datagrams;
 
-  /// The nodes that report nothing on hosts, like those of release 0.6.0.
-  final Set<ActorId> oldProbers = new HashSet<>();
+  /// The nodes that report nothing on hosts, like one that never saw the host alive.
+  final Set<ActorId> silentProbers = new HashSet<>();
 
   /// Null unless connections are modelled and traffic is counted.
   @Nullable DiscoveryTraffic traffic;
@@ -414,7 +414,7 @@ final class DiscoveryCluster implements SimObserver, BugInjection, AutoCloseable
   }
 
   void sendHealth(DiscoveryHost from, NodeAddress address, HealthPacket original) {
-    HealthPacket packet = withoutFindingsOfOldProbers(original);
+    HealthPacket packet = withoutFindingsOfSilentProbers(original);
     if (faultNetwork != null) {
       DiscoveryHost to = hostAt(address);
       faultNetwork.send(
@@ -434,8 +434,8 @@ final class DiscoveryCluster implements SimObserver, BugInjection, AutoCloseable
   }
 
   /// A log may have gaps, so leaving out entries looks like a prober that has never made them.
-  private HealthPacket withoutFindingsOfOldProbers(HealthPacket packet) {
-    if (oldProbers.isEmpty()
+  private HealthPacket withoutFindingsOfSilentProbers(HealthPacket packet) {
+    if (silentProbers.isEmpty()
         || !(packet.body() instanceof HealthPacket.Updates(var deltas, var until))) {
       return packet;
     }
@@ -444,7 +444,7 @@ final class DiscoveryCluster implements SimObserver, BugInjection, AutoCloseable
       var entries = new ArrayList<>(delta.entries());
       entries.removeIf(
           each ->
-              oldProbers.contains(delta.head().source())
+              silentProbers.contains(delta.head().source())
                   && each.entry() instanceof HealthEntry.Observation seen
                   && seen.instance().equals(InstanceDirectory.HOST));
       kept.add(new HealthPacket.Delta(delta.head(), delta.after(), delta.through(), entries));

@@ -49,10 +49,10 @@ class HostViewScenarioTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void crashedAgentKeepsItsHostForTheStatedTimeWhateverTheReleaseOfItsProbers(boolean areCurrent) {
+  void crashedAgentKeepsItsHostForTheStatedTimeWhetherOrNotItsProbersTestIt(boolean doTest) {
     start(true);
-    if (!areCurrent) {
-      ring.subList(1, 4).forEach(prober -> cluster.oldProbers.add(prober.machine.actor));
+    if (!doTest) {
+      ring.subList(1, 4).forEach(prober -> cluster.silentProbers.add(prober.machine.actor));
     }
 
     cluster.crash(owner);

@@ -57,7 +57,7 @@ public final class BackupChecks {
           Finding.notice(
               "the cluster has no recent backup that this node knows of",
               "add [backup] to one node (docs/operations/backup.md); backups by `verdigris backup`"
-                  + " or by release 0.6.0 are not reported"));
+                  + " are not reported"));
     }
     return latest.isOverdue(now)
         ? List.of(

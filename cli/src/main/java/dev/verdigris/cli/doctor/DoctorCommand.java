@@ -2,6 +2,7 @@ package dev.verdigris.cli.doctor;
 
 import dev.verdigris.admin.BasicCommand;
 import dev.verdigris.admin.ComponentStats;
+import dev.verdigris.admin.HostReply;
 import dev.verdigris.admin.LagReply;
 import dev.verdigris.admin.LiveQueryReply;
 import dev.verdigris.admin.MemberReply;
@@ -26,7 +27,6 @@ import dev.verdigris.cli.output.PrettyJson;
 import dev.verdigris.cli.output.StageProgress;
 import dev.verdigris.cli.support.CliCommand;
 import dev.verdigris.cli.support.CommandFailedException;
-import dev.verdigris.cli.support.Hosts;
 import dev.verdigris.cli.support.Privileges;
 import dev.verdigris.cli.support.Target;
 import dev.verdigris.client.AdminClient;
@@ -195,7 +195,7 @@ public final class DoctorCommand extends CliCommand implements Callable<Integer>
         return false;
       }
       StatsReply stats = BasicCommand.STATS.fetch(admin, StatsReply::fromJson).getFirst();
-      var names = new HostNames(Hosts.ifAvailable(target));
+      var names = new HostNames(BasicCommand.HOSTS.fetch(admin, HostReply::fromJson));
       checkPeers(admin, stats, names);
       findings.addAll(GossipPortChecks.examine(names.hosts()));
       findings.addAll(RecentChecks.examine(stats));
@@ -205,7 +205,7 @@ public final class DoctorCommand extends CliCommand implements Callable<Integer>
           BasicCommand.SCHEMA_STATE.fetch(admin, SchemaStateReply::fromJson).getFirst();
       findings.addAll(DataChecks.examine(stats.store(), schema, queries));
       checkBackups(admin, stats);
-      checkClusterBackup(target);
+      checkClusterBackup(admin);
       if (stats.memory() != null) { // 0.2.0 has no memory plan
         checkMemory(stats.memory());
       }
@@ -276,7 +276,7 @@ public final class DoctorCommand extends CliCommand implements Callable<Integer>
 
   private void checkBackups(AdminClient admin, StatsReply stats) {
     findings.addAll(BackupChecks.examine(stats.backup()));
-    if (stats.backup() != null && stats.backup().isWaiting() != null) { // 0.5.0 cannot list them
+    if (stats.backup() != null) {
       try {
         findings.addAll(
             BackupChecks.unmanaged(
@@ -290,16 +290,10 @@ public final class DoctorCommand extends CliCommand implements Callable<Integer>
     }
   }
 
-  private void checkClusterBackup(Target target) {
-    try (AdminClient admin = target.admin()) {
-      LatestBackup latest =
-          BackupSection.LATEST.fetch(admin, LatestBackup::fromJson).stream()
-              .findFirst()
-              .orElse(null);
-      findings.addAll(BackupChecks.ofCluster(latest, Instant.now()));
-    } catch (ClientException _) {
-      // A 0.6.0 node rejects the request, and closes this connection.
-    }
+  private void checkClusterBackup(AdminClient admin) {
+    LatestBackup latest =
+        BackupSection.LATEST.fetch(admin, LatestBackup::fromJson).stream().findFirst().orElse(null);
+    findings.addAll(BackupChecks.ofCluster(latest, Instant.now()));
   }
 
   private void checkMemory(ComponentStats.Memory memory) {

@@ -1,8 +1,9 @@
 package dev.verdigris.cli.setup;
 
 import dev.verdigris.admin.AdminCommand;
+import dev.verdigris.admin.BasicCommand;
+import dev.verdigris.admin.HostReply;
 import dev.verdigris.cli.support.CommandGroup;
-import dev.verdigris.cli.support.Hosts;
 import dev.verdigris.cli.support.ListColumn;
 import dev.verdigris.cli.support.ListFormat;
 import dev.verdigris.cli.support.NodeStop;
@@ -29,7 +30,8 @@ public final class NodeCommand extends CommandGroup {
       return;
     }
     var states = new HashMap<String, String>();
-    Hosts.ifAvailable(target()).forEach(host -> states.put(host.name(), host.state()));
+    fetch(BasicCommand.HOSTS, HostReply::fromJson)
+        .forEach(host -> states.put(host.name(), host.state()));
     List<ListColumn<CertifiedNodeReply>> columns =
         List.of(
             new ListColumn<>("name", CertifiedNodeReply::name),

@@ -25,7 +25,7 @@ public final class NodeStop implements AdminClient.Replies {
       if (watch.isRequested) {
         throw failure;
       }
-      request.run(); // Releases up to 0.6.0 do not know the command.
+      request.run(); // A user may stop a node of any release with the command of this one.
     }
   }
 

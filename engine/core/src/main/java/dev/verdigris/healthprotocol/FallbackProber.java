@@ -15,7 +15,8 @@ import java.util.function.Consumer;
 /// Supplies the evidence on a host, and on the instances that [follow it][InstanceDirectory#followsHost].
 ///
 /// The probers of an owner may not know those: a query defines instances only on the nodes that are
-/// configured with it, and release 0.6.0 tests no host. The first of these sources that has a finding counts:
+/// configured with it, and a prober that has just joined does not test a host that it never saw alive. The
+/// first of these sources that has a finding counts:
 ///
 /// 1. the owner's probers;
 /// 2. this node's own tests, which are slower and are never announced;

@@ -82,7 +82,7 @@ public sealed interface SyncMessage {
   /// Epochs that the client may be missing. Any number of these precede the server's state.
   ///
   /// @param emptied the contested versions of which the server has no changes, usually because it has
-  ///     reissued them; null from release 0.6.0 or earlier
+  ///     reissued them; null if they are too many to list
   record Epochs(List<Epoch> epochs, @Nullable Dependencies emptied) implements SyncMessage {
     public Epochs(List<Epoch> epochs) {
       this(epochs, null);

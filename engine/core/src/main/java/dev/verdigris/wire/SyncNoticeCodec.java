@@ -12,7 +12,7 @@ import java.util.TreeMap;
 
 /// Encodes and decodes the optional messages that a sync server sends before its state.
 final class SyncNoticeCodec {
-  /// Release 0.6.0 requires this many unused bytes after the retention.
+  /// Release 0.7.0 requires this many unused bytes after the retention.
   private static final int QUORUM_FIELDS = 7;
 
   /// A bit in the client's capabilities.
@@ -63,7 +63,7 @@ final class SyncNoticeCodec {
     return new SyncMessage.Removals(new MemberRemovals(entries));
   }
 
-  /// Release 0.6.0 requires the two unused counters.
+  /// Release 0.7.0 requires the two unused counters.
   static void write(WireWriter out, GcDigest digest) {
     out.counter(0, "quorum time");
     out.counter(0, "quorum time");

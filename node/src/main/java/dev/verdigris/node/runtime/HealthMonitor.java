@@ -150,7 +150,7 @@ final class HealthMonitor {
     boolean isPresent = !members.isEmpty();
     String message =
         "members run a Verdigris release before 0.6.0, which cannot share a cluster with this"
-            + " one; upgrade them to 0.6.0 first: "
+            + " one; upgrade them to 0.7.0 first: "
             + members.stream().limit(ADDRESSES_SHOWN_MAX).map(Identity::address).toList();
     if (report(ProblemCode.OUTDATED_PEER, isPresent, message) && isPresent) {
       LOG.log(Level.WARNING, "{0} problem={1}", message, ProblemCode.OUTDATED_PEER.code());
