@@ -6,7 +6,7 @@
 
   <groupId>dev.verdigris</groupId>
   <artifactId>verdigris</artifactId>
-  <version>0.7.0</version>
+  <version>0.8.0</version>
   <packaging>pom</packaging>
   <name>Verdigris</name>
   <description>SQLite on every node, replicated by gossip.</description>

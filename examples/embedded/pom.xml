@@ -11,7 +11,7 @@
   <properties>
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <verdigris.version>0.7.0</verdigris.version>
+    <verdigris.version>0.8.0</verdigris.version>
     <!-- SQLite and QUIC are native libraries. -->
     <argLine>--enable-native-access=ALL-UNNAMED</argLine>
   </properties>
