@@ -41,7 +41,8 @@ class NameReuseSimulationTest {
         new Reuse("ALTER TABLE job RENAME era TO past", add));
   }
 
-  /// The push of the first statement is lost, so the second can arrive before sync delivers it.
+  /// The push of the first statement is lost. The first node that gets it by sync runs the second,
+  /// which can reach the third node before the first statement does.
   /// Each client writes as soon as its node has received the second.
   @ParameterizedTest
   @MethodSource("reuses")
@@ -79,9 +80,9 @@ class NameReuseSimulationTest {
       cluster.sim.awaitConvergence();
       losesPushes = true;
       cluster.write(0, statements.free(), "INSERT INTO freed VALUES (1)");
-      cluster.sim.run(POLL.multipliedBy(10));
+      int informed = awaitPeerWithFreedName(cluster);
       losesPushes = false;
-      cluster.write(0, statements.reuse());
+      cluster.write(informed, statements.reuse());
 
       boolean wasOvertaken = false;
       var writers = new TreeSet<Integer>();
@@ -101,6 +102,18 @@ class NameReuseSimulationTest {
       cluster.assertEmptyOnAllNodes("SELECT id FROM job WHERE era = 1");
       return wasOvertaken;
     }
+  }
+
+  private static int awaitPeerWithFreedName(DdlCluster cluster) {
+    for (int poll = 0; poll < POLLS_MAX; poll++) {
+      cluster.sim.run(POLL);
+      for (int node = 1; node < NODES; node++) {
+        if (!cluster.column(node, "SELECT id FROM freed").isEmpty()) {
+          return node;
+        }
+      }
+    }
+    throw new AssertionError("no peer has received the first statement");
   }
 
   /// A foreign key to a dropped table goes by that table's last name, in whichever order a node

@@ -211,16 +211,14 @@ class RulesTest {
 
   @Test
   void namesTheSourceOfAWriteStorm() {
-    var stats = with(send("\"Stats\""), List.of(writer(5_000)), "writers");
+    var stats = statsWithWriter(5_000);
 
     assertFound(peers(stats), "user billing on this node to table invoices (5000 rows/s, 0 kB/s)");
   }
 
   @Test
   void namesAModestWriterOnlyIfALinkCannotKeepUp() {
-    var stats =
-        with(
-            with(send("\"Stats\""), List.of(writer(200)), "writers"), 9L, "recent", "left_to_sync");
+    var stats = with(statsWithWriter(200), 9L, "recent", "left_to_sync");
     var self = new LagReply.Total(0, 0, 0, 1);
     var peer = LagReply.fromJson(Map.of("addr", "192.0.2.7:8787", "versions", 5L, "seconds", 60.0));
 
@@ -228,9 +226,20 @@ class RulesTest {
     assertFound(peers(stats, List.of(self, peer), List.of()), "cannot keep up with the writes");
   }
 
-  private static Map<String, Object> writer(long rowsPerSecond) {
-    return Map.of(
-        "local", true, "table", "invoices", "user", "billing", "rows_per_second", rowsPerSecond);
+  private static Object statsWithWriter(long rowsPerSecond) {
+    var writer =
+        Map.of(
+            "local",
+            true,
+            "table",
+            "invoices",
+            "user",
+            "billing",
+            "rows_per_second",
+            rowsPerSecond);
+    var stats = new LinkedHashMap<Object, @Nullable Object>((Map<?, ?>) send("\"Stats\""));
+    stats.put("writers", List.of(writer));
+    return stats;
   }
 
   @Test

@@ -8,6 +8,7 @@ import dev.verdigris.model.RangeSet;
 import dev.verdigris.protocol.SyncState;
 import dev.verdigris.time.Moment;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -79,7 +80,7 @@ public final class PeerLag {
 
   /// Records that a peer's state equals the local one.
   public void onEqualState(ActorId peer, Moment now) {
-    record(peer, new Report(0, now, Map.of(), now));
+    record(peer, new Report(0, now, Collections.emptyMap(), now));
   }
 
   private void record(ActorId peer, Report report) {

@@ -56,6 +56,8 @@ final class BulkWindow {
         rttNanos - baseRttNanos < TARGET_DELAY_NANOS / 3
             ? GROWTH_MAX
             : (double) (baseRttNanos + TARGET_DELAY_NANOS) / rttNanos;
-    bytes = Math.max(least, bytes * Math.clamp(factor, SHRINKAGE_MAX, mayGrow ? GROWTH_MAX : 1));
+    bytes =
+        Math.max(
+            (double) least, bytes * Math.clamp(factor, SHRINKAGE_MAX, mayGrow ? GROWTH_MAX : 1));
   }
 }
