@@ -41,10 +41,10 @@ def test_small_change_overtakes_an_import_whose_lag_and_source_are_reported(site
 
     await_equal(lambda: count(reader, "machines"), 2)
     assert count(reader, "documents") < TRANSACTIONS * ROWS / 2
-    await_true("the lag", lambda: reader.health()["behind"]["seconds"] >= 10)
+    await_true("the lag", lambda: reader.health()["behind_seconds"] >= 10)
     source = f"{writer.name} to table documents"
     await_true("the source", lambda: source in reader.try_run("doctor").stdout)
 
     sites.set_links(mbit=1000)
     await_equal(lambda: count(reader, "documents"), TRANSACTIONS * ROWS)
-    await_equal(lambda: reader.health()["behind"]["seconds"], 0)
+    await_equal(lambda: reader.health()["behind_seconds"], 0)

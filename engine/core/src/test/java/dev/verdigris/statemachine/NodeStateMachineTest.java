@@ -3,6 +3,7 @@ package dev.verdigris.statemachine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.broadcast.BroadcastConfig;
+import dev.verdigris.broadcast.BulkClassifier;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.ClusterId;
@@ -222,8 +223,24 @@ class NodeStateMachineTest {
   @ParameterizedTest
   @ValueSource(ints = {1, 5, 29, 30, 31})
   @Tag("long")
-  void nodePartitionedFromWriterKeepsUpUnderLoad(int commitsPerStep) {
-    TestCluster cluster = joined(3, commitsPerStep);
+  void nodePartitionedFromWriterKeepsUpWithSmallChanges(int commitsPerStep) {
+    ProtocolConfig all = ProtocolConfig.DEFAULT;
+    var nothingIsBulk = new BulkClassifier.Limits(1L << 40, 1L << 40);
+    int advertisementBatchAndNetwork = 68;
+    assertPartitionedNodeKeepsUp(
+        all.with(all.broadcast().with(nothingIsBulk)), commitsPerStep, advertisementBatchAndNetwork);
+  }
+
+  /// At this rate, most commits are bulk data, which is not announced.
+  @Test
+  @Tag("long")
+  void nodePartitionedFromWriterKeepsUpWithBulkDataBySync() {
+    assertPartitionedNodeKeepsUp(ProtocolConfig.DEFAULT, 30, 600);
+  }
+
+  private static void assertPartitionedNodeKeepsUp(
+      ProtocolConfig config, int commitsPerStep, int steadyStepsBehindMax) {
+    TestCluster cluster = joined(new TestCluster(3, commitsPerStep, config));
     cluster.run(Duration.ofSeconds(20));
     Host writer = cluster.hosts.get(0);
     Host partitioned = cluster.hosts.get(2);
@@ -233,7 +250,7 @@ class NodeStateMachineTest {
         writer.commit(1);
       }
       cluster.run(Duration.ofMillis(5));
-      int stepsBehindMax = step <= 700 ? 600 : 68; // an advertisement, a batch and the network
+      int stepsBehindMax = step <= 700 ? 600 : steadyStepsBehindMax;
       if (step > stepsBehindMax) {
         assertThat(
                 partitioned
