@@ -89,12 +89,12 @@ final class PeerChecks {
     }
     reportUnreachable(lasting);
     long unreported = total - (names.down().size() - others.size());
-    if (down > 0 && unreported > 0) {
+    if (unreported > 0) {
       findings.add(
           Finding.notice(
               describeDown(unreported, others),
-              "list them with `verdigris members --problems`, and retire those that are gone"
-                  + " for good with `verdigris node remove NAME`"));
+              "list them with `verdigris members --problems`; start their nodes, or retire those"
+                  + " that are gone for good with `verdigris node remove NAME`"));
     }
     if (stats.peers() == 0 && unreached.isEmpty() && stats.membership().down() == 0) {
       findings.add(

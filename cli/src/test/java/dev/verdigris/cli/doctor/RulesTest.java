@@ -168,6 +168,14 @@ class RulesTest {
   }
 
   @Test
+  void namesAHostWhoseNodeWasStoppedUnlessItHasLeft() {
+    Object stopped = with(with(host(), "down", "agent"), "unsupervised", "state");
+
+    assertFound(withHost(stats(), stopped), "1 member is down: web-1");
+    assertThat(withHost(stats(), with(stopped, "left", "state")).toString()).doesNotContain("web-1");
+  }
+
+  @Test
   void namesAHostThatIsDownOrHasAWrongClock() {
     Object down = with(with(host(), "down", "agent"), "down", "state");
     assertFound(
