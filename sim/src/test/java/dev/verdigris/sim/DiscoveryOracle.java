@@ -307,13 +307,23 @@ final class DiscoveryOracle {
         || !cluster.canConnect(asker, instance)
         || !hasEvidence(asker, instance)) {
       obligation.mustReturn = false;
-    } else if (!obligation.mustReturn && good.lasts(checkBound(instance)) && heard.holds()) {
+    } else if (!obligation.mustReturn
+        && good.lasts(checkBound(instance))
+        && heard.holds()
+        && !mayAwaitPortTest(instance)) {
       obligation.mustReturn =
           obligation.hasRows
               || (timeline.of(asker).storeWorking.lasts(ROWS)
                   && timeline.of(instance.host).storeWorking.lasts(ROWS));
       obligation.hasRows = obligation.mustReturn;
     }
+  }
+
+  /// After a reboot, a row returns only when a test has found its port open.
+  private boolean mayAwaitPortTest(DiscoveryInstance instance) {
+    return instance.kind == Kind.ROW
+        && instance.host.boots > 0
+        && !timeline.of(instance).listening.lasts(SPREAD);
   }
 
   /// Returns whether a host that has learned of a healthy instance still has evidence for it.

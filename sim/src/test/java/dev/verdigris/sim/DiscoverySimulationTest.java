@@ -63,6 +63,15 @@ class DiscoverySimulationTest {
     assertThat(DiscoveryRun.runLarge(seed).required()).isPositive();
   }
 
+  /// In turn: a row dies that one prober does not know; a host rejoins from behind a broken link; an
+  /// isolated node loads an instance of a dead host; a firewall hides a row after a reboot.
+  @ParameterizedTest
+  @ValueSource(longs = {8_100_391, 8_100_798, 8_100_937, 8_100_961})
+  @Tag("long")
+  void answersOfASmallClusterStayWithinTheirBoundsUnderRareFaults(long seed) {
+    assertThat(DiscoveryRun.run(seed).required()).isPositive();
+  }
+
   /// A node that cannot send hears an owner return, after it has ceased to count as isolated.
   @Test
   @Tag("long")

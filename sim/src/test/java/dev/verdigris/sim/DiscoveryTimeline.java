@@ -159,6 +159,9 @@ final class DiscoveryTimeline {
     /// No other host can connect to its port.
     final Streak closed = new Streak();
 
+    /// The opposite of [#closed].
+    final Streak listening = new Streak();
+
     /// Every host can connect to its port.
     final Streak open = new Streak();
 
@@ -196,6 +199,7 @@ final class DiscoveryTimeline {
           listener.state == State.DEAD
               || listener.isFirewalled
               || host.state == DiscoveryHost.State.OFF);
+      listening.update(!closed.holds());
       open.update(
           each.kind == Kind.HOST
               ? cluster.hosts.stream().allMatch(other -> cluster.reachesGossipPort(other, host))

@@ -171,8 +171,9 @@ final class EvidenceCollector {
       if (stored != null) {
         outage.resume(id, stored, now);
       }
-      if (host.isCutOff() && host.isDown() && !(outage.isWitnessed && probers.contains(self))) {
-        outage.awaitConfirmation(id, now); // this node has just started, and has no evidence yet
+      if (host.isCutOff() && host.isDown()) {
+        outage.awaitConfirmation(
+            id, now); // this node has no evidence yet on what it has just loaded
       }
       Evidence found =
           host.doPeersProbe()

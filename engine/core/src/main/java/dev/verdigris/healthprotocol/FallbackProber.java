@@ -99,7 +99,12 @@ final class FallbackProber {
   Evidence evidenceOn(
       ActorId owner, String instance, List<ActorId> probers, Evidence otherwise, Moment now) {
     if (isReported(owner, instance, probers, false)) {
-      return Evidence.of(owner, instance, probers, ring, gossip, now);
+      Evidence found = Evidence.of(owner, instance, probers, ring, gossip, now);
+      return found == Evidence.INCOMPLETE
+              && otherwise == Evidence.CONFIRMED
+              && isLostWhereKnown(owner, instance, probers, now)
+          ? Evidence.FAILING
+          : found;
     }
     return switch (tests.findingOn(owner, instance)) {
       case WITHDRAWN -> otherwise;
@@ -108,6 +113,14 @@ final class FallbackProber {
       case UNREACHABLE -> Evidence.UNREACHABLE;
       case EXPIRED, LOST -> Evidence.LOST;
     };
+  }
+
+  /// A prober without the query never reports on a row. The others suffice to leave it out, but not to drop it.
+  private boolean isLostWhereKnown(
+      ActorId owner, String instance, List<ActorId> probers, Moment now) {
+    List<ActorId> informed =
+        probers.stream().filter(each -> isReported(owner, instance, List.of(each), false)).toList();
+    return Evidence.of(owner, instance, informed, ring, gossip, now) == Evidence.LOST;
   }
 
   /// @param includesPending whether an entry without a result counts, with which a prober begins to test a host

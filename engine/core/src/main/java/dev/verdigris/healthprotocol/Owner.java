@@ -42,6 +42,10 @@ final class Owner {
   boolean isSuspected;
   boolean hasAnnounced;
   boolean hasLeft;
+
+  /// Whether this node could not reach the host when its agent last supervised.
+  boolean wasBehindBrokenLink;
+
   OwnerStatus status = OwnerStatus.UP;
 
   /// When the last known instances in [#status] expire.

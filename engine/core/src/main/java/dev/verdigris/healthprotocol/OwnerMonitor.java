@@ -210,7 +210,9 @@ final class OwnerMonitor implements Sweep.Owners {
     if (owner.identity == null && !directory.isOwner(owner.actor)) {
       continueHostAt(owner, member.address(), now);
     }
-    if (!member.equals(owner.identity)) {
+    if (owner.wasBehindBrokenLink && owner.outage != null && owner.outage.isDown(now)) {
+      sweep.presumeUnreachable(owner.actor, this, now); // it may have rejoined through other nodes
+    } else if (!member.equals(owner.identity)) {
       sweep.onRejoined(owner.actor);
     } else if (owner.isSuspected && isLostAtAProber(owner.actor)) {
       // Its refutation may have come through the only link that it has left.
@@ -470,6 +472,9 @@ final class OwnerMonitor implements Sweep.Owners {
     HostEvidence evidence = collector.collect(owner, remote, now);
     OwnerStatus status = VerdictPolicy.judge(evidence);
 
+    if (owner.outage == null) {
+      owner.wasBehindBrokenLink = status.verdictOf(HOST) == Verdict.UNREACHABLE_FROM_HERE;
+    }
     setMember(remotelyProbed, owner.actor, !remote.isEmpty() || owner.reboot != null);
     setMember(pending, owner.actor, dependsOnTime(owner, evidence.host().isDown()));
     if (!status.equals(owner.status)) {

@@ -228,7 +228,9 @@ class NodeStateMachineTest {
     var nothingIsBulk = new BulkClassifier.Limits(1L << 40, 1L << 40);
     int advertisementBatchAndNetwork = 68;
     assertPartitionedNodeKeepsUp(
-        all.with(all.broadcast().with(nothingIsBulk)), commitsPerStep, advertisementBatchAndNetwork);
+        all.with(all.broadcast().with(nothingIsBulk)),
+        commitsPerStep,
+        advertisementBatchAndNetwork);
   }
 
   /// At this rate, most commits are bulk data, which is not announced.
