@@ -36,7 +36,8 @@ final class MigratedApplication {
   /// One host's run of a migration.
   ///
   /// @param isComplete false if a later statement has failed
-  private record Run(Write last, boolean isComplete) {
+  /// @param hasCopied false if it has failed before it has copied any row
+  private record Run(Write last, boolean isComplete, boolean hasCopied) {
     boolean leavesTable() {
       return isComplete && last.mustSurvive();
     }
@@ -82,7 +83,7 @@ final class MigratedApplication {
   void recordPast(Endpoint node, Rows rows, List<Integer> hosts) {
     Write write = clients.writes.addWithoutToken(node, hosts);
     IntStream.rangeClosed(1, released)
-        .forEach(each -> runs.put(each, new ArrayList<>(List.of(new Run(write, true)))));
+        .forEach(each -> runs.put(each, new ArrayList<>(List.of(new Run(write, true, true)))));
     versionOfWrite.put(write, released);
     historyOf(tableOf(released)).record(write, Rows.none(), rows, List.of());
   }
@@ -121,6 +122,7 @@ final class MigratedApplication {
     Write last = null;
     boolean mayDiscard = isSplit;
     boolean succeeded = true;
+    boolean hasCopied = false;
     for (List<String> transaction :
         isSplit ? statements.stream().map(List::of).toList() : List.of(statements)) {
       Clients.Result result =
@@ -131,10 +133,11 @@ final class MigratedApplication {
         break; // For example, a part of another host's run has arrived.
       }
       last = result.write() == null ? last : result.write();
+      hasCopied |= transaction.stream().anyMatch(each -> each.contains(" SELECT "));
       mayDiscard |= !result.response().notices().isEmpty();
     }
     if (last != null) {
-      record(new Run(last, succeeded), migrations, before, mayDiscard, hasPlaceholders);
+      record(new Run(last, succeeded, hasCopied), migrations, before, mayDiscard, hasPlaceholders);
     }
     return succeeded;
   }
@@ -163,7 +166,10 @@ final class MigratedApplication {
     }
     Migration last = migrations.getLast();
     boolean keepsRows = last.result().creation() < migrations.getFirst().number();
-    if (mayDiscard && keepsRows && migrations.stream().anyMatch(Migration::isRebuild)) {
+    if (mayDiscard
+        && keepsRows
+        && run.hasCopied
+        && migrations.stream().anyMatch(Migration::isRebuild)) {
       versionOfWrite.put(run.last, last.number());
       historyOf(last.result()).recordCopy(run.last, before);
     }
