@@ -41,7 +41,9 @@ final class PeersCommand extends ReportCommand {
       names = "--scale",
       paramLabel = "FACTOR",
       defaultValue = "1",
-      description = "Scale factor for durations, rows and watchers (default: ${DEFAULT-VALUE}).")
+      description =
+          "Scale factor for durations, rows and watchers, but not for the samples of a latency"
+              + " (default: ${DEFAULT-VALUE}).")
   private double scale;
 
   @Option(

@@ -17,8 +17,10 @@ import java.util.stream.Stream;
 /// @param programs the directory that caches downloaded executables
 public record PeersSettings(List<String> only, double scale, int rounds, Path programs) {
   private static final Duration RUN_DURATION = Duration.ofSeconds(2);
-  private static final Duration EVENTS_RUN_DURATION = Duration.ofSeconds(3);
   private static final Duration IDLE_PERIOD = Duration.ofMinutes(1);
+
+  /// A p99 needs this many samples, so the scale does not apply.
+  private static final int EVENTS_PER_ROUND = 1_000;
 
   /// JIT-compiled programs need about this long to warm up for each workload, and most nodes run
   /// for months.
@@ -110,10 +112,17 @@ public record PeersSettings(List<String> only, double scale, int rounds, Path pr
         writes(64, duration),
         transactions(duration),
         reads(duration),
-        new EventLatency(10, time(EVENTS_RUN_DURATION.multipliedBy(3))),
-        new EventLatency(50, time(EVENTS_RUN_DURATION)),
-        new EventLatency(500, time(EVENTS_RUN_DURATION)),
+        events(10),
+        events(20),
+        events(50),
+        events(200),
+        events(500),
         new Watchers(count(WATCHERS), count(ROWS_WATCHED)));
+  }
+
+  private static EventLatency events(int perSecond) {
+    return new EventLatency(
+        perSecond, Duration.ofSeconds(Math.ceilDiv(EVENTS_PER_ROUND, perSecond)));
   }
 
   static Throughput writes(int callers, Duration duration) {

@@ -60,7 +60,7 @@ public record ReleaseBench(Path baseline, int rounds, Path programs, Consumer<St
   private List<Row> writes() throws IOException, InterruptedException {
     var settings =
         new PeersSettings(
-            List.of("memory", "start", "writes-1", "writes-16", "events-10", "events-500"),
+            List.of("memory", "start", "writes-1", "writes-16", "events-50", "events-500"),
             WRITES_SCALE,
             rounds,
             programs);

@@ -71,7 +71,7 @@ class PeersBenchTest {
   @Tag("long")
   @Tag("extended")
   void runsVerdigrisAndSkipsMissingProductWithAdvice() throws Exception {
-    var only = List.of("one", "join", "transactions", "reads", "events-50", "watchers");
+    var only = List.of("one", "join", "transactions", "reads", "events-500", "watchers");
     var progress = new ArrayList<String>();
     String table =
         PeersBench.run(new PeersSettings(only, 0.005, 1, programs), OTHERS, progress::add).table();
