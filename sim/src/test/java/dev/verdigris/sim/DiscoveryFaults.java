@@ -375,14 +375,23 @@ final class DiscoveryFaults {
         });
   }
 
+  /// With a new actor too, such a node is like a clone with its own name, which must not delete those rows.
+  private static boolean mayStoreFormerName(DiscoveryHost host) {
+    return !host.formerNames.isEmpty()
+        && (host.agent == null
+            || host.machine.store.query("SELECT name FROM discovery_nodes").stream()
+                .anyMatch(row -> host.formerNames.contains(row.getFirst())));
+  }
+
   /// The kernel may return long before the agent. One of the host's instances follows later still.
   private void reboot(DiscoveryHost host, Duration duration) {
     claim(
         host + " agent",
         done -> {
           Duration withoutAgent = random.nextInt(3) == 0 ? between(1, 30) : Duration.ZERO;
+          boolean isRenaming = mayStoreFormerName(host);
           cluster.powerOff(host);
-          if (random.nextInt(3) == 0) {
+          if (random.nextInt(3) == 0 && !isRenaming) {
             cluster.endActor(host);
           }
           cluster.after(duration, () -> cluster.powerOn(host));

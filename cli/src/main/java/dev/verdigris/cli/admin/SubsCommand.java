@@ -29,7 +29,8 @@ public final class SubsCommand extends CommandGroup {
             new ListColumn<>("rows", LiveQueryReply::rows),
             new ListColumn<>("followers", LiveQueryReply::subscribers),
             new ListColumn<>("strategy", LiveQueryReply::strategy),
-            new ListColumn<>("ms_per_sec_cost", query -> Math.round(query.costMillisPerSecond() * 1e3) / 1e3),
+            new ListColumn<>(
+                "ms_per_sec_cost", query -> Math.round(query.costMillisPerSecond() * 1e3) / 1e3),
             new ListColumn<>("sql", LiveQueryReply::sql)),
         "the node has no live query");
   }

@@ -172,7 +172,8 @@ class RulesTest {
     Object stopped = with(with(host(), "down", "agent"), "unsupervised", "state");
 
     assertFound(withHost(stats(), stopped), "1 member is down: web-1");
-    assertThat(withHost(stats(), with(stopped, "left", "state")).toString()).doesNotContain("web-1");
+    assertThat(withHost(stats(), with(stopped, "left", "state")).toString())
+        .doesNotContain("web-1");
   }
 
   @Test
