@@ -95,7 +95,7 @@ public final class Orphans implements MergedConstraint {
 
   @Override
   public List<RowKey> afterLocalWrite(long version, TouchedRows touched) {
-    if (!references.isEmpty() && sqliteMayMissViolations()) {
+    if (!references.isEmpty() && (sqliteMayMissViolations() || mayHaveSkippedCheck(touched))) {
       List<RowKey> rows = touched.asRowKeys(tables);
       for (int from = 0; from < rows.size(); from += BATCH_ROWS) {
         check(rows.subList(from, Math.min(rows.size(), from + BATCH_ROWS)));
@@ -117,6 +117,13 @@ public final class Orphans implements MergedConstraint {
         || references.existInLocalTables()
         || conflicts.haveChanged()
         || !conflicts.isEmpty();
+  }
+
+  /// In a `REPLACE`, SQLite does not check a foreign key from a table to itself that has `ON DELETE SET NULL`.
+  private boolean mayHaveSkippedCheck(TouchedRows touched) {
+    List<String> affected = references.selfNullifyingTables();
+    return !affected.isEmpty()
+        && touched.asRowKeys(tables).stream().anyMatch(row -> affected.contains(row.table()));
   }
 
   private boolean isAnyListed() {

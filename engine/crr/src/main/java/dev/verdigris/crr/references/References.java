@@ -36,6 +36,7 @@ public final class References {
   /// @param haveUpdateActions whether one of the latter has an `ON UPDATE` action
   /// @param referrers the foreign keys from any table to a replicated table
   /// @param existInLocalTables whether a local table has a foreign key to any table
+  /// @param selfNullifyingTables see [References#selfNullifyingTables]
   private record Cache(
       List<Reference> replicated,
       Map<String, List<Reference>> byChild,
@@ -43,7 +44,8 @@ public final class References {
       List<Reference> toDeclaredKeys,
       boolean haveUpdateActions,
       List<Referrer> referrers,
-      boolean existInLocalTables) {}
+      boolean existInLocalTables,
+      List<String> selfNullifyingTables) {}
 
   public References(EngineSql sql, Tables tables) {
     this.sql = sql;
@@ -77,6 +79,11 @@ public final class References {
 
   List<Reference> toDeclaredKeys() {
     return cache().toDeclaredKeys();
+  }
+
+  /// Returns the tables that reference themselves with `ON DELETE SET NULL`.
+  List<String> selfNullifyingTables() {
+    return cache().selfNullifyingTables();
   }
 
   List<Reference> ofChild(String table) {
@@ -179,7 +186,12 @@ public final class References {
             .filter(referrer -> !referrer.isLocal() && referrer.hasUpdateAction())
             .anyMatch(referrer -> inParentKeyOrder(referrer).parentKey().isDeclared()),
         List.copyOf(referrers),
-        existInLocalTables);
+        existInLocalTables,
+        replicated.stream()
+            .filter(reference -> reference.onDelete() == Reference.Action.SET_NULL)
+            .filter(reference -> reference.child().name().equals(reference.parent().name()))
+            .map(reference -> reference.child().name())
+            .toList());
   }
 
   private @Nullable ReplicatedTable findTable(String name) {

@@ -76,6 +76,17 @@ class ForeignKeyTest {
   }
 
   @Test
+  void orphanThatSqliteAdmitsInAReplaceIsListedOnItsWriter() {
+    Replica one =
+        open(
+            1, "CREATE TABLE t(id INTEGER PRIMARY KEY, p INTEGER REFERENCES t ON DELETE SET NULL)");
+
+    write(one, "REPLACE INTO t VALUES (1, 3)");
+
+    assertThat(conflicts(one)).isEqualTo("reference,t,1,p,3,t,3");
+  }
+
+  @Test
   void localInsertWithMissingParentFails() {
     Replica one = partitionedReplicas("").getFirst();
     assertThatThrownBy(() -> write(one, "INSERT INTO c VALUES (1, 1, 'a')"))
