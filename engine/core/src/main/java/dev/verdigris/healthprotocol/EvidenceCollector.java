@@ -230,8 +230,14 @@ final class EvidenceCollector {
     boolean isDecisive =
         (onHost == Evidence.CONFIRMED && !outage.isLeftOut(id, now))
             || !assigner.isProbeable(owner, id);
-    return fallback.evidenceOn(
-        owner.actor, id, probers, isDecisive ? onHost : Evidence.INCOMPLETE, now);
+    Evidence found =
+        fallback.evidenceOn(
+            owner.actor, id, probers, isDecisive ? onHost : Evidence.INCOMPLETE, now);
+    if (found != Evidence.INCOMPLETE || !fallback.isLostWhereKnown(owner.actor, id, probers, now)) {
+      return found;
+    }
+    // Some of the probers suffice to leave a row out, but to drop it only together with its host.
+    return onHost == Evidence.LOST ? Evidence.LOST : isDecisive ? Evidence.FAILING : found;
   }
 
   private boolean mayOutliveOwner(

@@ -99,12 +99,7 @@ final class FallbackProber {
   Evidence evidenceOn(
       ActorId owner, String instance, List<ActorId> probers, Evidence otherwise, Moment now) {
     if (isReported(owner, instance, probers, false)) {
-      Evidence found = Evidence.of(owner, instance, probers, ring, gossip, now);
-      return found == Evidence.INCOMPLETE
-              && otherwise == Evidence.CONFIRMED
-              && isLostWhereKnown(owner, instance, probers, now)
-          ? Evidence.FAILING
-          : found;
+      return Evidence.of(owner, instance, probers, ring, gossip, now);
     }
     return switch (tests.findingOn(owner, instance)) {
       case WITHDRAWN -> otherwise;
@@ -115,9 +110,8 @@ final class FallbackProber {
     };
   }
 
-  /// A prober without the query never reports on a row. The others suffice to leave it out, but not to drop it.
-  private boolean isLostWhereKnown(
-      ActorId owner, String instance, List<ActorId> probers, Moment now) {
+  /// Returns whether the probers that report on a row all find it lost. One without the query never reports.
+  boolean isLostWhereKnown(ActorId owner, String instance, List<ActorId> probers, Moment now) {
     List<ActorId> informed =
         probers.stream().filter(each -> isReported(owner, instance, List.of(each), false)).toList();
     return Evidence.of(owner, instance, informed, ring, gossip, now) == Evidence.LOST;
