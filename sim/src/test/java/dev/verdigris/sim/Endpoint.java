@@ -1,5 +1,6 @@
 package dev.verdigris.sim;
 
+import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Position;
 import dev.verdigris.position.ClientWaits;
 import dev.verdigris.protocol.WaitGoal;
@@ -22,6 +23,7 @@ public final class Endpoint {
 
   private final World world;
   private final SimProcess process;
+  private final ActorId actor;
   private boolean isStopping;
 
   /// @param error null if the transaction has committed
@@ -36,6 +38,7 @@ public final class Endpoint {
   Endpoint(World world, SimProcess process) {
     this.world = world;
     this.process = process;
+    actor = process.host().actor;
   }
 
   public int host() {
@@ -45,6 +48,11 @@ public final class Endpoint {
   /// Returns whether the process still accepts requests.
   public boolean isOpen() {
     return !isStopping && process.host().process() == process;
+  }
+
+  /// Returns whether its host has become another actor since, as it does when it replaces its database.
+  public boolean hasEndedActor() {
+    return !process.host().actor.equals(actor);
   }
 
   void rejectRequests() {

@@ -249,10 +249,13 @@ final class MigratedApplication {
 
   /// A rebuild may lose a listed value of a row that it keeps: one for which a placeholder stood, or one whose
   /// write has crossed the move of a split table. A row whose deletion has crossed it returns with the moved values.
+  /// Only the writer lists such a write, so it is missing if the writer has replaced its database first.
   private boolean isListedAsLost(TableHistory.CellWrite cell) {
     boolean isListed = clients.discarded.hasLostInRebuild(cell.key(), cell.value());
     return hasSplitTable()
-        ? isListed || clients.discarded.hasLostInRebuild(cell.key(), null)
+        ? isListed
+            || clients.discarded.hasLostInRebuild(cell.key(), null)
+            || (!cell.isInsert() && cell.write().origin.hasEndedActor())
         : isListed && cell.column().equals("phone");
   }
 
