@@ -4,11 +4,12 @@ import subprocess
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
 from enum import IntEnum
+from http.client import HTTPConnection, HTTPSConnection
 from pathlib import Path
 
 from harness import launchers
 from harness.cluster import join_token
-from harness.host import Host
+from harness.host import API_PORT, Host
 from harness.network import Namespace, private_network
 from harness.waiting import await_equal
 from harness.workspaces import workspace
@@ -32,19 +33,32 @@ _QUEUED_PACKETS_MAX = 20_000  # The kernel must not drop what the emulator has y
 class DistantHost(Host):
     """A host with only the settings of `init` and `join`."""
 
-    def set_up(self, *arguments: str) -> str:
+    _token = ""
+
+    def join(self, first: "DistantHost | None") -> None:
+        """Joins the cluster of its first host, or else creates one."""
         self.settings.clear()
-        return self.run(*arguments, *self.setup_options())
+        if first:
+            self.run("join", first._token, *self.setup_options())
+        else:
+            self._token = join_token(self.run("init", *self.setup_options()))
+
+    def peer_count(self) -> int:
+        return int(self.health()["members"])
+
+    def connect(self) -> HTTPConnection:
+        """Returns a connection to the HTTP API, without a timeout."""
+        return HTTPSConnection(self.ip, API_PORT, context=self.tls())
 
 
 class Sites:
     """One cluster on an emulated network. The caller reaches every host without delay."""
 
-    def __init__(self, directory: Path, resources: ExitStack) -> None:
-        self.hosts: list[Host] = []
+    def __init__(self, directory: Path, resources: ExitStack, kind: type[DistantHost]) -> None:
+        self.hosts: list[DistantHost] = []
         self._directory = directory
         self._resources = resources
-        self._token = ""
+        self._kind = kind
         program = directory / "sites"
         source = Path(__file__).with_suffix(".c")
         subprocess.run(["cc", "-O2", "-Wall", "-Werror", "-o", program, source], check=True)
@@ -68,7 +82,7 @@ class Sites:
             for ends in (one, other), (other, one):
                 self._command("link", *map(int, ends), round_trip / 2, loss, mbit, BUFFER_MS)
 
-    def add_host(self, site: Site, schema: str, launcher: Path | None = None) -> Host:
+    def add_host(self, site: Site, schema: str, launcher: Path | None = None) -> DistantHost:
         """Runs `init` on the first host and `join` on the others, without starting the node."""
         number = len(self.hosts) + 1
         name, device = f"{site.name.lower()}-{number}", f"wan{number}"
@@ -80,22 +94,21 @@ class Sites:
         namespace.ip(f"address add {ip}/16 dev {device}")
         namespace.ip(f"link set {device} txqueuelen {_QUEUED_PACKETS_MAX} up")
 
-        host = DistantHost(name, ip, self._directory / name, launcher or launchers.current())
+        host = self._kind(name, ip, self._directory / name, launcher or launchers.current())
         self._resources.enter_context(host)
         host.wrapper = namespace.command()
         (host.directory / "schema/items.sql").write_text(schema)
-        if self._token:
-            host.set_up("join", self._token)
-        else:
-            self._token = join_token(host.set_up("init"))
+        host.join(self.hosts[0] if self.hosts else None)
         self.hosts.append(host)
         return host
 
-    def start(self, sites: list[Site], schema: str, launcher: Path | None = None) -> list[Host]:
+    def start(
+        self, sites: list[Site], schema: str, launcher: Path | None = None
+    ) -> list[DistantHost]:
         """Starts a host at each of the sites, and waits until they have found each other."""
         for site in sites:
             self.add_host(site, schema, launcher).start()
-        await_equal(lambda: {host.health()["members"] for host in self.hosts}, {len(sites) - 1})
+        await_equal(lambda: {host.peer_count() for host in self.hosts}, {len(sites) - 1})
         return self.hosts
 
     def received_bytes(self, host: Host) -> int:
@@ -115,7 +128,7 @@ def _ip(arguments: str) -> None:
 
 
 @contextmanager
-def temporary_sites() -> Iterator[Sites]:
+def temporary_sites(kind: type[DistantHost] = DistantHost) -> Iterator[Sites]:
     """Provides a network without hosts to this thread, and to the threads that it starts."""
     with private_network(), workspace("sites") as directory, ExitStack() as resources:
-        yield Sites(directory, resources)
+        yield Sites(directory, resources, kind)

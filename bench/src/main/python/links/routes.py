@@ -5,12 +5,12 @@ import socket
 import time
 from contextlib import closing, suppress
 from dataclasses import dataclass
-from http.client import HTTPException, HTTPResponse, HTTPSConnection
+from http.client import HTTPConnection, HTTPException, HTTPResponse
 from threading import Event, Thread
 from typing import Self
 
 from harness.api import headers
-from harness.host import API_PORT, Host
+from harness.sites import DistantHost
 from harness.waiting import await_true
 
 TABLE = "CREATE TABLE machines (id TEXT NOT NULL PRIMARY KEY, host TEXT, due REAL);"
@@ -30,7 +30,7 @@ class Sample:
 class RouteTraffic:
     """Writes and observes from its start to the end of the `with` block."""
 
-    def __init__(self, hosts: list[Host]) -> None:
+    def __init__(self, hosts: list[DistantHost]) -> None:
         self.samples: list[Sample] = []
         self._hosts = hosts
         self._written: list[float] = []
@@ -40,8 +40,10 @@ class RouteTraffic:
 
     def __enter__(self) -> Self:
         for host in self._hosts:
-            connection = _connect(host)
-            response = _post(connection, host, "/v1/subscriptions", "SELECT host, due FROM machines")
+            connection = host.connect()
+            response = _post(
+                connection, host, "/v1/subscriptions", "SELECT host, due FROM machines"
+            )
             assert connection.sock
             self._streams.append(connection.sock)
             Thread(target=self._observe, args=(host, response), daemon=True).start()
@@ -63,10 +65,10 @@ class RouteTraffic:
     def latencies(self, start: float, end: float) -> list[float]:
         return sorted(each.seconds for each in self.samples if start <= each.due < end)
 
-    def _write(self, host: Host) -> None:
+    def _write(self, host: DistantHost) -> None:
         interval = 1 / WRITES_PER_SECOND
         due = time.monotonic() + interval * self._hosts.index(host) / len(self._hosts)
-        with closing(_connect(host)) as connection:
+        with closing(host.connect()) as connection:
             while not self._stop.wait(max(0, due - time.monotonic())):
                 row = [f"{host.name}/{due}", host.name, due]
                 statement = ["INSERT INTO machines VALUES (?, ?, ?)", row]
@@ -74,7 +76,7 @@ class RouteTraffic:
                 self._written.append(due)
                 due += interval
 
-    def _observe(self, host: Host, response: HTTPResponse) -> None:
+    def _observe(self, host: DistantHost, response: HTTPResponse) -> None:
         with suppress(OSError, HTTPException):  # `__exit__` has closed the stream.
             for line in response:
                 if change := json.loads(line).get("change"):
@@ -83,11 +85,7 @@ class RouteTraffic:
                         self.samples.append(Sample(writer, host.name, due, time.monotonic() - due))
 
 
-def _connect(host: Host) -> HTTPSConnection:
-    return HTTPSConnection(host.ip, API_PORT, context=host.tls())
-
-
-def _post(connection: HTTPSConnection, host: Host, path: str, body: object) -> HTTPResponse:
+def _post(connection: HTTPConnection, host: DistantHost, path: str, body: object) -> HTTPResponse:
     connection.request("POST", path, json.dumps(body), headers(host.admin_token))
     response = connection.getresponse()
     assert response.status == 200, f"{host.name}: {response.status} {response.read()!r}"

@@ -6,9 +6,8 @@ from functools import partial
 from pathlib import Path
 
 from harness.host import Host
-from harness.sites import Site, temporary_sites
+from harness.sites import DistantHost, Site, temporary_sites
 from harness.waiting import await_true
-
 from links import routes
 
 Figures = dict[str, float]
@@ -27,9 +26,9 @@ ROWS_PER_MEGABYTE = 250
 POLL_SECONDS = 0.25
 
 
-def measure_import(launcher: Path) -> Figures:
+def measure_import(launcher: Path, kind: type[DistantHost] = DistantHost) -> Figures:
     """All hosts write small changes: first alone, and then during an import on one of them."""
-    with temporary_sites() as sites:
+    with temporary_sites(kind) as sites:
         importer, *others = hosts = sites.start(SITES, SCHEMA, launcher)
         sites.set_links(IMPORT_MBIT)
         with routes.RouteTraffic(hosts) as traffic:
@@ -94,7 +93,7 @@ def _await_documents(host: Host, megabytes: int) -> None:
     await_true(f"the documents on {host.name}", lambda: count() == expected, POLL_SECONDS)
 
 
-def _count_suspicions(hosts: list[Host]) -> int:
+def _count_suspicions(hosts: list[DistantHost]) -> int:
     return sum(host.log.read_text().count("member suspected") for host in hosts)
 
 
