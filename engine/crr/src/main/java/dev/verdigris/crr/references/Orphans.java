@@ -119,7 +119,7 @@ public final class Orphans implements MergedConstraint {
         || !conflicts.isEmpty();
   }
 
-  /// In a `REPLACE`, SQLite does not check a foreign key from a table to itself that has `ON DELETE SET NULL`.
+  /// In a `REPLACE`, SQLite may not check a foreign key from a table to itself that has `ON DELETE SET NULL`.
   private boolean mayHaveSkippedCheck(TouchedRows touched) {
     List<String> affected = references.selfNullifyingTables();
     return !affected.isEmpty()

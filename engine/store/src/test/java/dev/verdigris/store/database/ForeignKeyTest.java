@@ -77,11 +77,11 @@ class ForeignKeyTest {
 
   @Test
   void orphanThatSqliteAdmitsInAReplaceIsListedOnItsWriter() {
+    String column = "INTEGER REFERENCES t ON DELETE SET NULL";
     Replica one =
-        open(
-            1, "CREATE TABLE t(id INTEGER PRIMARY KEY, p INTEGER REFERENCES t ON DELETE SET NULL)");
+        open(1, "CREATE TABLE t(id INTEGER PRIMARY KEY, p %1$s, q %1$s)".formatted(column));
 
-    write(one, "REPLACE INTO t VALUES (1, 3)");
+    write(one, "REPLACE INTO t (id, p) VALUES (1, 3)");
 
     assertThat(conflicts(one)).isEqualTo("reference,t,1,p,3,t,3");
   }
