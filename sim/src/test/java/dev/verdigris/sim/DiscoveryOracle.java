@@ -337,6 +337,10 @@ final class DiscoveryOracle {
     if (instance.kind == Kind.HTTP_REMOTE && !isOpenToPeers) {
       return false;
     }
+    // A starting owner compares the stored time of the last report with its clock.
+    if (instance.kind == Kind.TTL && host.hasClockJumped && !owner.running.lasts(SETTLE)) {
+      return false;
+    }
     if (timeline.of(asker, host).linked.lasts(SETTLE)
         && owner.serving.lasts(SETTLE)
         && timeline.orderly.lasts(SETTLE)) {

@@ -281,6 +281,13 @@ final class DiscoveryTimeline {
     clean.update(!isLossy && !isCut);
     orderly.update(!isLossy && !isIrregular);
     for (DiscoveryHost asker : cluster.hosts) {
+      // A host from the other side of a partition may have heard from an owner more recently.
+      boolean hasGainedLink =
+          cluster.hosts.stream()
+              .anyMatch(
+                  each ->
+                      of(asker, each).unlinked.holds()
+                          && !network.isCutEitherWay(asker.index, each.index));
       for (DiscoveryHost owner : cluster.hosts) {
         PairFacts pair = of(asker, owner);
         boolean wasLinked = pair.linked.holds();
@@ -300,7 +307,10 @@ final class DiscoveryTimeline {
 
         pair.unheard.update(
             (of(owner).silent.holds() && !wasBrieflyHeard)
-                || (orderly.holds() && !pair.linked.holds() && !of(owner).hasJustReturned));
+                || (orderly.holds()
+                    && !pair.linked.holds()
+                    && !of(owner).hasJustReturned
+                    && !hasGainedLink));
         pair.heard.update(
             of(asker).serving.lasts(SETTLE)
                 && of(owner).serving.lasts(SETTLE)
