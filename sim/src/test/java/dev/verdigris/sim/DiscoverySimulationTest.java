@@ -65,9 +65,9 @@ class DiscoverySimulationTest {
 
   /// In turn: a row dies that one prober does not know; a host rejoins from behind a broken link; an
   /// isolated node loads an instance of a dead host; a firewall hides a row after a reboot; the address of
-  /// a lost row responds again.
+  /// a lost row responds again; an owner restarts with the row of a maintenance that has ended.
   @ParameterizedTest
-  @ValueSource(longs = {8_100_391, 8_100_798, 8_100_937, 8_100_961, 8_200_691})
+  @ValueSource(longs = {8_100_391, 8_100_798, 8_100_937, 8_100_961, 8_200_691, 8_200_713})
   @Tag("long")
   void answersOfASmallClusterStayWithinTheirBoundsUnderRareFaults(long seed) {
     assertThat(DiscoveryRun.run(seed).required()).isPositive();

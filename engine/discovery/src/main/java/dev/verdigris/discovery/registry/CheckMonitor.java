@@ -358,6 +358,15 @@ final class CheckMonitor {
         });
   }
 
+  /// Announces that a maintenance has ended, whose row a previous run could not delete.
+  void announceEndOfMaintenance(Check row) {
+    whileOpen(
+        () -> {
+          long at = Math.max(node.unixMillis(), row.changedAtMillis() + 1);
+          health.announce(row.withState(Status.PASSING, "Deregistered", at));
+        });
+  }
+
   /// Ends a check, and lets its last result count until its row is deleted.
   void stopSilently(Running check) {
     whileOpen(

@@ -19,6 +19,7 @@ import dev.verdigris.discovery.tables.ServiceRow;
 import dev.verdigris.healthprotocol.HealthEntry;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -383,6 +384,10 @@ final class Registrations implements AutoCloseable {
         monitor.announceRegistration(id, null, false);
       }
     }
+    earlierStates.values().stream()
+        .filter(row -> isComplete && row.isMaintenance() && !checks.containsKey(row.id()))
+        .sorted(Comparator.comparing(Check::id))
+        .forEach(monitor::announceEndOfMaintenance);
   }
 
   /// From now on, a new check starts with its initial status.
