@@ -429,7 +429,8 @@ final class DiscoveryFaults {
   private void replace(DiscoveryHost host, Duration duration) {
     if (cluster.hosts.stream().allMatch(each -> each.agent != null && cluster.isStoreWorking(each))
         && cluster.hosts.stream().map(each -> each.machine.store.digest()).distinct().count() == 1
-        && cluster.hosts.stream().allMatch(each -> each.replacements == 0)) {
+        && cluster.hosts.stream().allMatch(each -> each.replacements == 0)
+        && !mayStoreFormerName(host)) {
       claimWhole(
           host,
           done -> {

@@ -133,7 +133,7 @@ class StatementLimitsTest {
     try (RawClient running = send(QueryHandler.PATH, '"' + ENDLESS + '"')) {
       awaitStates(State.READING);
       // On a busy machine, it may begin as a trial on a spare reader.
-      await().until(() -> statements.list().getFirst().running().toMillis() > 1_000);
+      await().until(() -> statements.list().getFirst().running().toMillis() > 1_500);
       // A short query would not wait, but run on a spare reader.
       String second = '"' + ENDLESS + "\\n  LIMIT 1\"";
       try (RawClient waiting = send(QueryHandler.PATH + "?timeout=60", second)) {
