@@ -92,12 +92,12 @@ public final class Loop {
   /// @param step returns whether there may be more work
   private void run(BooleanSupplier step) {
     try {
-      long start = System.nanoTime();
+      long start = clock.get().nanos();
       do {
         if (ended.isDone() || !step.getAsBoolean()) {
           return;
         }
-      } while (System.nanoTime() - start < TURN_NANOS);
+      } while (clock.get().nanos() - start < TURN_NANOS);
       // Netty polls the sockets before it runs a timer, but runs ordinary tasks for up to a second.
       var _ = thread.schedule(() -> run(this::step), 0, TimeUnit.NANOSECONDS);
     } catch (RejectedExecutionException _) {
