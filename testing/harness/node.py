@@ -1,6 +1,7 @@
 """A node's process, and the commands that use its configuration."""
 
 import os
+import re
 import resource
 import signal
 import subprocess
@@ -13,6 +14,9 @@ from harness import launchers
 from harness.processes import COMMAND_TIMEOUT_SECONDS, Command, Process, environment
 
 ON_TERMINAL = [sys.executable, "-c", "import pty, sys; pty.spawn(sys.argv[1:])"]
+
+# A slow command shows its progress, and then erases it. Text mode has turned its "\r" into "\n".
+ERASED_LINE = re.compile(r".*\n\x1b\[K")
 
 
 class Node:
@@ -69,11 +73,11 @@ class Node:
         return result.stdout + result.stderr
 
     def on_terminal(self, *arguments: str | Path) -> str:
-        """Returns what a command prints on a pseudo-terminal, whether or not it succeeds."""
+        """Returns what a command leaves on a pseudo-terminal, whether or not it succeeds."""
         wrapper = self.wrapper
         self.wrapper = [*wrapper, *ON_TERMINAL]
         try:
-            return self.run(*arguments)
+            return ERASED_LINE.sub("", self.run(*arguments))
         finally:
             self.wrapper = wrapper
 
