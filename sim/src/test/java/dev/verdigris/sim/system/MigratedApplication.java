@@ -5,9 +5,11 @@ import dev.verdigris.sim.RareState;
 import dev.verdigris.sim.system.TableVersion.Column;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
@@ -55,6 +57,12 @@ final class MigratedApplication {
 
   /// The migration whose table a write has changed.
   private final Map<Write, Integer> versionOfWrite = new HashMap<>();
+
+  /// The writes since the last settlement, which may be only on their own nodes.
+  private final List<Write> unsettled = new ArrayList<>();
+
+  /// The writes whose nodes have become new actors before the next settlement.
+  private final Set<Write> ofReplacedDatabases = new HashSet<>();
 
   private final int pastMigrations;
   private int released;
@@ -191,6 +199,7 @@ final class MigratedApplication {
     Write write = clients.execute(node, List.of(statement(table, before, random))).write();
     if (write != null) {
       versionOfWrite.put(write, version);
+      unsettled.add(write);
       historyOf(table).record(write, before, read(node, table), List.of());
     }
   }
@@ -212,6 +221,10 @@ final class MigratedApplication {
 
   /// Checks the table of a settled node. A migration may leave anything if each of its runs has failed in the middle, or may be lost with a disk.
   void judge(Endpoint node) {
+    unsettled.stream()
+        .filter(each -> each.origin.hasEndedActor())
+        .forEach(ofReplacedDatabases::add);
+    unsettled.clear();
     if (runs.isEmpty()
         || !runs.values().stream().allMatch(each -> each.stream().anyMatch(Run::leavesTable))) {
       return;
@@ -255,7 +268,7 @@ final class MigratedApplication {
     return hasSplitTable()
         ? isListed
             || clients.discarded.hasLostInRebuild(cell.key(), null)
-            || (!cell.isInsert() && cell.write().origin.hasEndedActor())
+            || (!cell.isInsert() && ofReplacedDatabases.contains(cell.write()))
         : isListed && cell.column().equals("phone");
   }
 
