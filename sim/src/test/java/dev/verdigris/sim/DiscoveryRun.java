@@ -2,9 +2,9 @@ package dev.verdigris.sim;
 
 import dev.verdigris.discovery.catalog.ServiceView;
 import dev.verdigris.discovery.model.Instance;
-import dev.verdigris.discovery.model.NodeLiveness;
 import dev.verdigris.discovery.model.Status;
 import dev.verdigris.discovery.tables.CatalogTables;
+import dev.verdigris.healthprotocol.NodeLiveness;
 import dev.verdigris.model.InvariantViolationError;
 import dev.verdigris.sim.schedule.SeededRandom;
 import dev.verdigris.store.ContentDigest;

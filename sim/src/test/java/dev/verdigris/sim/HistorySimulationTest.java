@@ -9,6 +9,7 @@ import dev.verdigris.discovery.model.Check;
 import dev.verdigris.discovery.model.Node;
 import dev.verdigris.discovery.model.Service;
 import dev.verdigris.discovery.model.Status;
+import dev.verdigris.healthprotocol.NodeLiveness;
 import dev.verdigris.healthprotocol.OwnerStatus;
 import dev.verdigris.sim.DiscoveryInstance.Kind;
 import dev.verdigris.sim.DiscoveryInstance.State;
@@ -168,7 +169,7 @@ class HistorySimulationTest {
                 edit.setOwnerStatus(
                     node,
                     new OwnerStatus(
-                        OwnerStatus.Agent.UNREACHABLE, Map.of(id, OwnerStatus.Verdict.LAST_KNOWN)));
+                        NodeLiveness.UNREACHABLE, Map.of(id, OwnerStatus.Verdict.LAST_KNOWN)));
             case 4, 5 -> edit.putCheck(node, Check.of(id, id, Status.values()[random.nextInt(3)]));
             default ->
                 edit.putService(

@@ -7,7 +7,6 @@ import dev.verdigris.healthprotocol.HealthEntry.Presence;
 import dev.verdigris.healthprotocol.HostEvidence.Host;
 import dev.verdigris.healthprotocol.HostEvidence.Row;
 import dev.verdigris.healthprotocol.HostEvidence.Support;
-import dev.verdigris.healthprotocol.OwnerStatus.Agent;
 import dev.verdigris.healthprotocol.OwnerStatus.Verdict;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.protocol.Identity;
@@ -172,8 +171,8 @@ final class EvidenceCollector {
         outage.resume(id, stored, now);
       }
       if (host.isCutOff() && host.isDown()) {
-        outage.awaitConfirmation(
-            id, now); // this node has no evidence yet on what it has just loaded
+        // This node has no evidence yet on what it has just loaded.
+        outage.awaitConfirmation(id, now);
       }
       Evidence found =
           host.doPeersProbe()
@@ -274,7 +273,7 @@ final class EvidenceCollector {
   /// Where peers do not probe, an isolated node keeps the lost instances as unsupervised.
   private boolean wasLastKnown(Owner owner, String id, Moment now) {
     Verdict previous = owner.status.verdictOf(id);
-    return owner.status.agent() == Agent.UNREACHABLE
+    return owner.status.liveness() == NodeLiveness.UNREACHABLE
         && owner.lastKnownUntil.isAfter(now)
         && (previous == Verdict.LAST_KNOWN
             || (previous == Verdict.UNSUPERVISED && unsupervisedMax.isZero()));

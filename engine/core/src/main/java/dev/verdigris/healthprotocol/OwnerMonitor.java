@@ -5,7 +5,6 @@ import static dev.verdigris.model.InvariantViolationError.check;
 
 import dev.verdigris.collect.SmallCollections;
 import dev.verdigris.healthprotocol.HealthEntry.Presence;
-import dev.verdigris.healthprotocol.OwnerStatus.Agent;
 import dev.verdigris.healthprotocol.OwnerStatus.Verdict;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.NodeAddress;
@@ -421,7 +420,8 @@ final class OwnerMonitor implements Sweep.Owners {
       if (owner.outage == null) {
         owner.deregistering.values().removeIf(isExpired);
       }
-      if (owner.status.agent() == Agent.UNREACHABLE && !collector.factsOn(owner, now).isCutOff()) {
+      if (owner.status.liveness() == NodeLiveness.UNREACHABLE
+          && !collector.factsOn(owner, now).isCutOff()) {
         outdated.add(owner.actor);
       }
     }
@@ -630,7 +630,7 @@ final class OwnerMonitor implements Sweep.Owners {
       Outage outage = owner.outage;
       if (outage == null) {
         check(
-            owner.status.agent() == Agent.UP
+            owner.status.liveness() == NodeLiveness.ALIVE
                 || owner.hasLeft
                 || ring.isUnreachable(owner.actor)
                 || localProber.isTesting(owner.actor),

@@ -6,19 +6,11 @@ import java.util.Map;
 
 /// What this node concludes about an owner and its instances, apart from their own checks.
 ///
-/// @param exceptions the instances whose verdict is not the default for `agent`
-public record OwnerStatus(Agent agent, Map<String, Verdict> exceptions) {
-  public static final OwnerStatus UP = new OwnerStatus(Agent.UP, Collections.emptyMap());
-
-  /// The state of the owner itself.
-  public enum Agent {
-    /// Alive, or only suspected.
-    UP,
-    /// Declared down, or gone for another reason, and not yet supervising again.
-    DOWN,
-    /// Lost together with most other nodes, so the fault may be on this node's side.
-    UNREACHABLE
-  }
+/// @param exceptions the instances whose verdict is not the default for `liveness`
+public record OwnerStatus(NodeLiveness liveness, Map<String, Verdict> exceptions) {
+  public static final OwnerStatus UP = new OwnerStatus(NodeLiveness.ALIVE, Map.of());
+  public static final OwnerStatus FAILED = new OwnerStatus(NodeLiveness.FAILED, Map.of());
+  public static final OwnerStatus EXTERNAL = new OwnerStatus(NodeLiveness.EXTERNAL, Map.of());
 
   /// The judgement of one instance.
   public enum Verdict {
@@ -44,16 +36,29 @@ public record OwnerStatus(Agent agent, Map<String, Verdict> exceptions) {
             : Collections.unmodifiableMap(new LinkedHashMap<>(exceptions));
   }
 
+  /// Returns the status of an owner whose agent is down.
+  static OwnerStatus down(Map<String, Verdict> exceptions) {
+    boolean keepsAny =
+        exceptions.containsValue(Verdict.UNSUPERVISED)
+            || exceptions.containsValue(Verdict.UNREACHABLE_FROM_HERE);
+    return new OwnerStatus(keepsAny ? NodeLiveness.UNSUPERVISED : NodeLiveness.FAILED, exceptions);
+  }
+
   /// Returns this status without the verdict on the [host itself][InstanceDirectory#HOST].
   public OwnerStatus withoutHost() {
     var instances = new LinkedHashMap<>(exceptions);
-    return instances.remove(InstanceDirectory.HOST) == null
-        ? this
-        : new OwnerStatus(agent, instances);
+    if (instances.remove(InstanceDirectory.HOST) == null) {
+      return this;
+    }
+    return liveness.isDown() ? down(instances) : new OwnerStatus(liveness, instances);
   }
 
   public Verdict verdictOf(String instance) {
     return exceptions.getOrDefault(
-        instance, agent == Agent.UP ? Verdict.SUPERVISED : Verdict.DROPPED);
+        instance,
+        switch (liveness) {
+          case ALIVE, EXTERNAL -> Verdict.SUPERVISED;
+          case UNSUPERVISED, FAILED, UNREACHABLE -> Verdict.DROPPED;
+        });
   }
 }

@@ -3,9 +3,9 @@ package dev.verdigris.healthprotocol;
 import dev.verdigris.healthprotocol.HostEvidence.Host;
 import dev.verdigris.healthprotocol.HostEvidence.Row;
 import dev.verdigris.healthprotocol.HostEvidence.Support;
-import dev.verdigris.healthprotocol.OwnerStatus.Agent;
 import dev.verdigris.healthprotocol.OwnerStatus.Verdict;
 import java.util.LinkedHashMap;
+import java.util.Map;
 
 /// The pure function from the evidence on an owner to its status. `docs/design/health.md` shows it as
 /// tables, which a test compares with this class for every input.
@@ -21,12 +21,7 @@ final class VerdictPolicy {
         exceptions.put(row.getKey(), verdict);
       }
     }
-    Agent agent = agentOf(host, exceptions.containsValue(Verdict.LAST_KNOWN));
-    if (agent == Agent.UNREACHABLE && !host.isDown()) {
-      // A status with that agent drops the instances that it does not list.
-      evidence.instances().forEach(id -> exceptions.putIfAbsent(id, Verdict.SUPERVISED));
-    }
-    return new OwnerStatus(agent, exceptions);
+    return judgeOwner(evidence, exceptions);
   }
 
   /// Returns whether an instance is in the answers, provided that this node can connect to it.
@@ -72,11 +67,18 @@ final class VerdictPolicy {
   }
 
   /// Step 3: what is the state of the owner itself?
-  private static Agent agentOf(Host host, boolean hasLastKnown) {
-    if (hasLastKnown || (host.isDown() && host.isCutOff())) {
-      return Agent.UNREACHABLE;
+  private static OwnerStatus judgeOwner(HostEvidence evidence, Map<String, Verdict> exceptions) {
+    Host host = evidence.host();
+    if (exceptions.containsValue(Verdict.LAST_KNOWN) || (host.isDown() && host.isCutOff())) {
+      if (!host.isDown()) {
+        // An unreachable owner's status drops the instances that it does not list.
+        evidence.instances().forEach(id -> exceptions.putIfAbsent(id, Verdict.SUPERVISED));
+      }
+      return new OwnerStatus(NodeLiveness.UNREACHABLE, exceptions);
     }
-    return host.isDown() ? Agent.DOWN : Agent.UP;
+    return host.isDown()
+        ? OwnerStatus.down(exceptions)
+        : new OwnerStatus(NodeLiveness.ALIVE, exceptions);
   }
 
   private static Verdict defaultVerdict(Host host) {

@@ -36,7 +36,7 @@ class VerdictPolicyTest {
   void everyCombinationOfFactsIsJudgedAsDocumented() throws IOException {
     var health = new Table("### Step 1");
     var reachability = new Table("### Step 2");
-    var agent = new Table("### Step 3");
+    var owner = new Table("### Step 3");
 
     for (Support support : Support.values()) {
       for (Set<String> facts : combinations()) {
@@ -50,11 +50,16 @@ class VerdictPolicyTest {
         if (verdict.equals("LAST_KNOWN")) {
           facts.add("has a last known instance");
         }
+        if (verdict.equals("UNSUPERVISED") || verdict.equals("UNREACHABLE_FROM_HERE")) {
+          facts.add("has an instance that peers reach");
+        }
         assertThat(status.verdictOf("web").name()).as("verdict if %s", facts).isEqualTo(verdict);
-        assertThat(status.agent().name()).as("agent if %s", facts).isEqualTo(agent.decide(facts));
+        assertThat(status.liveness().name())
+            .as("owner if %s", facts)
+            .isEqualTo(owner.decide(facts));
       }
     }
-    for (Table table : List.of(health, reachability, agent)) {
+    for (Table table : List.of(health, reachability, owner)) {
       assertThat(table.applied).as("lines that ever apply").containsAll(table.lines);
     }
   }
@@ -73,6 +78,14 @@ class VerdictPolicyTest {
   @Test
   void suspicionAloneChangesNoStatus() {
     assertThat(judge(Set.of("peers probe"), Support.KEPT)).isEqualTo(OwnerStatus.UP);
+  }
+
+  @Test
+  void ownerHasFailedForTheCatalogIfOnlyItsHostResponds() {
+    OwnerStatus status = OwnerStatus.down(Map.of(InstanceDirectory.HOST, Verdict.UNSUPERVISED));
+
+    assertThat(status.liveness()).isEqualTo(NodeLiveness.UNSUPERVISED);
+    assertThat(status.withoutHost()).isEqualTo(OwnerStatus.FAILED);
   }
 
   /// Judges an owner with the instances `web`, which has a row, and `other`.

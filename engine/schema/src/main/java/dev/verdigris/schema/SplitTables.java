@@ -138,9 +138,9 @@ final class SplitTables {
     if (loss == null) {
       return false;
     }
-    // The heir has the columns of one identity, so nodes that had another create another heir. Its
-    // long
-    // identity and its rename make it yield the name to a table that a later migration has created.
+    // The heir has the columns of one identity, so nodes that had another create another heir.
+    // Its long identity and its rename make it yield the name to a table that a later migration
+    // has created.
     int generation = CREATED_HEIR_GENERATION * (dropped.equals(loss.original()) ? 2 : 1);
     String heir = tables.unusedIdentity(Identities.initialName(loss.copy()), generation);
     schemaTable.rename(heir, SchemaElement.Id.TABLE, name);

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.discovery.TestNodes.TestNode;
 import dev.verdigris.discovery.catalog.Topic;
-import dev.verdigris.discovery.model.NodeLiveness;
+import dev.verdigris.healthprotocol.NodeLiveness;
 import dev.verdigris.live.EventStream;
 import dev.verdigris.live.Start;
 import dev.verdigris.node.settings.ReloadableSettings;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.verdigris.discovery.TestNodes.TestNode;
 import dev.verdigris.discovery.catalog.Topic;
 import dev.verdigris.discovery.healthtracker.Explanation;
-import dev.verdigris.discovery.model.NodeLiveness;
+import dev.verdigris.healthprotocol.NodeLiveness;
 import dev.verdigris.io.ReservedPort;
 import java.io.IOException;
 import java.net.InetAddress;

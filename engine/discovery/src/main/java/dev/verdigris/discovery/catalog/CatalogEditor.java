@@ -4,7 +4,6 @@ import static dev.verdigris.discovery.catalog.CatalogLimit.bytesOf;
 
 import dev.verdigris.discovery.model.Check;
 import dev.verdigris.discovery.model.Node;
-import dev.verdigris.discovery.model.NodeLiveness;
 import dev.verdigris.discovery.model.Service;
 import dev.verdigris.discovery.model.SqlInstance;
 import dev.verdigris.discovery.model.Status;
@@ -68,26 +67,7 @@ public final class CatalogEditor {
     return this;
   }
 
-  /// Sets the liveness of a node that has been added.
-  public CatalogEditor setLiveness(String node, NodeLiveness liveness) {
-    NodeEntry entry = entries.get(node);
-    if (entry != null && entry.liveness != liveness) {
-      entry.liveness = liveness;
-      markOutdated(entry, NODE_ITSELF);
-    }
-    return this;
-  }
-
-  /// Removes the verdicts on a node that has been added, so that only its stored checks count.
-  public CatalogEditor setExternal(String node) {
-    NodeEntry entry = entries.get(node);
-    if (entry != null && entry.liveness != NodeLiveness.EXTERNAL) {
-      setOwnerStatus(node, OwnerStatus.UP).setLiveness(node, NodeLiveness.EXTERNAL);
-    }
-    return this;
-  }
-
-  /// Sets the verdicts on a node that has been added, and the liveness that follows from them.
+  /// Sets the verdicts on a node that has been added, and on its instances.
   public CatalogEditor setOwnerStatus(String node, OwnerStatus status) {
     NodeEntry entry = entries.get(node);
     if (entry == null) {
@@ -102,19 +82,10 @@ public final class CatalogEditor {
         }
       }
     }
-    return setLiveness(
-        node,
-        switch (status.agent()) {
-          case UP -> NodeLiveness.ALIVE;
-          case UNREACHABLE -> NodeLiveness.UNREACHABLE;
-          case DOWN ->
-              status.exceptions().containsValue(OwnerStatus.Verdict.UNSUPERVISED)
-                      || status
-                          .exceptions()
-                          .containsValue(OwnerStatus.Verdict.UNREACHABLE_FROM_HERE)
-                  ? NodeLiveness.UNSUPERVISED
-                  : NodeLiveness.FAILED;
-        });
+    if (before.liveness() != status.liveness()) {
+      markOutdated(entry, NODE_ITSELF);
+    }
+    return this;
   }
 
   /// Shows a change that a node has announced, until its rows have caught up. The node must have been

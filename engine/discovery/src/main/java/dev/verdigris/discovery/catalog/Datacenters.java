@@ -1,7 +1,7 @@
 package dev.verdigris.discovery.catalog;
 
-import dev.verdigris.discovery.model.NodeLiveness;
 import dev.verdigris.discovery.model.NodeView;
+import dev.verdigris.healthprotocol.NodeLiveness;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;

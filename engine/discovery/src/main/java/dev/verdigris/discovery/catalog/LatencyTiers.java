@@ -1,7 +1,7 @@
 package dev.verdigris.discovery.catalog;
 
-import dev.verdigris.discovery.model.NodeLiveness;
 import dev.verdigris.discovery.model.NodeView;
+import dev.verdigris.healthprotocol.NodeLiveness;
 import java.util.stream.LongStream;
 
 /// Groups nodes by their round-trip time. Nodes in one tier count as equally near, so that the

@@ -4,11 +4,11 @@ import dev.verdigris.collect.SmallCollections;
 import dev.verdigris.discovery.model.Check;
 import dev.verdigris.discovery.model.Instance;
 import dev.verdigris.discovery.model.Node;
-import dev.verdigris.discovery.model.NodeLiveness;
 import dev.verdigris.discovery.model.NodeView;
 import dev.verdigris.discovery.model.Service;
 import dev.verdigris.discovery.model.SqlInstance;
 import dev.verdigris.discovery.model.Status;
+import dev.verdigris.healthprotocol.NodeLiveness;
 import dev.verdigris.healthprotocol.OwnerStatus;
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -53,7 +53,6 @@ final class NodeEntry {
   /// Null if only instances or checks are stored, which then stay hidden.
   @Nullable Node node;
 
-  NodeLiveness liveness = NodeLiveness.ALIVE;
   OwnerStatus ownerStatus = OwnerStatus.UP;
   volatile @Nullable NodeView view;
   volatile long index;
@@ -233,7 +232,7 @@ final class NodeEntry {
     return new NodeView(
         node,
         AddressIndex.parse(node.address()),
-        liveness,
+        ownerStatus.liveness(),
         List.copyOf(all),
         worst(Status.PASSING, all),
         previous == null ? newIndex : previous.createIndex(),
@@ -242,7 +241,7 @@ final class NodeEntry {
 
   /// The name and the first two outputs are Consul's, because clients display and match them.
   private @Nullable Check livenessCheck() {
-    return switch (liveness) {
+    return switch (ownerStatus.liveness()) {
       case ALIVE -> ALIVE_CHECK;
       case FAILED -> livenessCheck(Status.CRITICAL, "Agent not live or unreachable");
       case UNSUPERVISED ->
@@ -294,7 +293,7 @@ final class NodeEntry {
         verdict == OwnerStatus.Verdict.LAST_KNOWN && isLastResort
             ? Instance.Scope.LAST_KNOWN
             : Instance.Scope.ALL_HOSTS;
-    if (unreachable != null && liveness != NodeLiveness.FAILED) {
+    if (unreachable != null && ownerStatus.liveness() != NodeLiveness.FAILED) {
       own = Stream.concat(own.stream(), Stream.of(unreachable)).toList();
       scope =
           verdict == OwnerStatus.Verdict.UNREACHABLE_FROM_HERE ? Instance.Scope.THIS_HOST : scope;

@@ -2,9 +2,9 @@ package dev.verdigris.discovery.catalog;
 
 import dev.verdigris.discovery.model.FailoverPolicy;
 import dev.verdigris.discovery.model.Instance;
-import dev.verdigris.discovery.model.NodeLiveness;
 import dev.verdigris.discovery.model.Service;
 import dev.verdigris.discovery.model.Status;
+import dev.verdigris.healthprotocol.NodeLiveness;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;

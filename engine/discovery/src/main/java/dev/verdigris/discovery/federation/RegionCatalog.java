@@ -5,6 +5,7 @@ import dev.verdigris.discovery.catalog.MemoryCatalog;
 import dev.verdigris.discovery.model.Check;
 import dev.verdigris.discovery.model.Node;
 import dev.verdigris.discovery.model.Status;
+import dev.verdigris.healthprotocol.NodeLiveness;
 import dev.verdigris.healthprotocol.OwnerStatus;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -113,11 +114,11 @@ final class RegionCatalog {
     // Any other liveness would replace the exported serfHealth, which may be critical.
     boolean hasFailed = own.stream().anyMatch(each -> each.status() == Status.CRITICAL);
     if (contact == Contact.CURRENT || hasFailed) {
-      edit.setExternal(node);
+      edit.setOwnerStatus(node, OwnerStatus.EXTERNAL);
     } else if (contact == Contact.LAST_KNOWN) {
-      edit.setOwnerStatus(node, new OwnerStatus(OwnerStatus.Agent.UNREACHABLE, lastKnown));
+      edit.setOwnerStatus(node, new OwnerStatus(NodeLiveness.UNREACHABLE, lastKnown));
     } else {
-      edit.setOwnerStatus(node, new OwnerStatus(OwnerStatus.Agent.DOWN, Map.of()));
+      edit.setOwnerStatus(node, OwnerStatus.FAILED);
     }
   }
 

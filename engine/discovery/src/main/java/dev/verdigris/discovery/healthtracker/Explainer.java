@@ -98,9 +98,9 @@ record Explainer(
   private Observation observeAgent(ActorId owner) {
     Moment since = protocol.unsupervisedSince(owner);
     String state =
-        switch (protocol.statusOf(owner).agent()) {
-          case UP -> since == null ? "alive" : "suspected";
-          case DOWN -> protocol.hasLeft(owner) ? "left" : "down";
+        switch (protocol.statusOf(owner).liveness()) {
+          case ALIVE, EXTERNAL -> since == null ? "alive" : "suspected";
+          case UNSUPERVISED, FAILED -> protocol.hasLeft(owner) ? "left" : "down";
           case UNREACHABLE -> "unreachable";
         };
     long sinceMillis = since == null ? 0 : unixMillis - now.since(since).toMillis();
@@ -145,7 +145,7 @@ record Explainer(
                   ? "it has no check, and its agent is not down"
                   : "no check is critical";
       case UNSUPERVISED ->
-          status.agent() == OwnerStatus.Agent.DOWN
+          status.liveness().isDown()
               ? "unsupervised: " + outage(owner) + ", but " + peerEvidence(owner, id)
               : "unsupervised: this node has lost most of its peers, and keeps the instance";
       case LAST_KNOWN ->

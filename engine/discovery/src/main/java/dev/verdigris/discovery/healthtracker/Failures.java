@@ -2,9 +2,9 @@ package dev.verdigris.discovery.healthtracker;
 
 import dev.verdigris.discovery.catalog.Catalog;
 import dev.verdigris.discovery.model.Instance;
-import dev.verdigris.discovery.model.NodeLiveness;
 import dev.verdigris.discovery.model.NodeView;
 import dev.verdigris.discovery.model.Status;
+import dev.verdigris.healthprotocol.NodeLiveness;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -11,7 +11,6 @@ import dev.verdigris.discovery.hosts.Host;
 import dev.verdigris.discovery.hosts.HostView;
 import dev.verdigris.discovery.model.Check;
 import dev.verdigris.discovery.model.Instance;
-import dev.verdigris.discovery.model.NodeLiveness;
 import dev.verdigris.discovery.model.NodeView;
 import dev.verdigris.discovery.model.Status;
 import dev.verdigris.healthprotocol.HealthEffect;
@@ -323,7 +322,8 @@ public final class HealthTracker implements AutoCloseable {
   private void setStatus(String name, OwnerStatus status) {
     changedNodes.add(name);
     thread.editor().setOwnerStatus(name, status.withoutHost());
-    var _ = status.equals(OwnerStatus.UP) ? degraded.remove(name) : degraded.add(name);
+    boolean isDegraded = !status.equals(OwnerStatus.UP) && !status.equals(OwnerStatus.EXTERNAL);
+    var _ = isDegraded ? degraded.add(name) : degraded.remove(name);
   }
 
   /// Discards the announced changes that have expired and override no row. Repeats this node's own
@@ -448,8 +448,7 @@ public final class HealthTracker implements AutoCloseable {
       thread.editor().removeAnnounced(name, _ -> true);
     }
     if (owner == null) {
-      setStatus(name, OwnerStatus.UP);
-      thread.editor().setLiveness(name, NodeLiveness.EXTERNAL);
+      setStatus(name, OwnerStatus.EXTERNAL);
     } else if (!owner.equals(before)) {
       setStatus(name, protocol().statusOf(owner));
       protocol().changesOf(owner).forEach(each -> thread.editor().putAnnounced(name, each, false));

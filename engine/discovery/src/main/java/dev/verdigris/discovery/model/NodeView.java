@@ -1,5 +1,6 @@
 package dev.verdigris.discovery.model;
 
+import dev.verdigris.healthprotocol.NodeLiveness;
 import java.net.InetAddress;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -6,10 +6,10 @@ import com.sun.management.ThreadMXBean;
 import dev.verdigris.discovery.model.Check;
 import dev.verdigris.discovery.model.Instance;
 import dev.verdigris.discovery.model.Node;
-import dev.verdigris.discovery.model.NodeLiveness;
 import dev.verdigris.discovery.model.Service;
 import dev.verdigris.discovery.model.Status;
 import dev.verdigris.healthprotocol.HealthEntry;
+import dev.verdigris.healthprotocol.OwnerStatus;
 import dev.verdigris.memory.MemoryPlan;
 import dev.verdigris.memory.MemoryUse;
 import java.lang.management.ManagementFactory;
@@ -104,7 +104,7 @@ class MemoryCatalogTest {
                     "a", Service.of("3", "web", "", 81).withMeta(Map.of("fail_open", "true")))
                 .putCheck(
                     "a", Check.of(Check.SERVICE_MAINTENANCE_PREFIX + "1", "1", Status.CRITICAL))
-                .setLiveness("a", NodeLiveness.FAILED));
+                .setOwnerStatus("a", OwnerStatus.FAILED));
 
     assertThat(catalog.service("web").available("dc1", false))
         .extracting(each -> each.service().id())

@@ -7,8 +7,8 @@ import dev.verdigris.discovery.model.Instance;
 import dev.verdigris.discovery.model.Node;
 import dev.verdigris.discovery.model.Service;
 import dev.verdigris.discovery.model.Status;
+import dev.verdigris.healthprotocol.NodeLiveness;
 import dev.verdigris.healthprotocol.OwnerStatus;
-import dev.verdigris.healthprotocol.OwnerStatus.Agent;
 import dev.verdigris.healthprotocol.OwnerStatus.Verdict;
 import java.util.List;
 import java.util.Map;
@@ -21,12 +21,12 @@ class RankingTest {
   private final MemoryCatalog catalog =
       new MemoryCatalog(Node.of("a", "10.0.0.1"), () -> 1, Throwable::printStackTrace);
 
-  private Instance add(String node, Service service, Agent agent, Verdict verdict) {
+  private Instance add(String node, Service service, NodeLiveness liveness, Verdict verdict) {
     catalog.edit(
         edit ->
             edit.putNode(Node.of(node, "10.0.0.2"))
                 .putService(node, service)
-                .setOwnerStatus(node, new OwnerStatus(agent, Map.of(service.id(), verdict))));
+                .setOwnerStatus(node, new OwnerStatus(liveness, Map.of(service.id(), verdict))));
     return Objects.requireNonNull(catalog.instance(node, service.id()));
   }
 
@@ -40,13 +40,17 @@ class RankingTest {
   void firstRankWithAnInstanceWins(
       boolean isOwnPassing, boolean failsOver, boolean failsOpen, Rank rank, String ids) {
     Instance remote =
-        add("far", Service.of("remote", "elsewhere", "", 80), Agent.UP, Verdict.SUPERVISED);
+        add(
+            "far",
+            Service.of("remote", "elsewhere", "", 80),
+            NodeLiveness.ALIVE,
+            Verdict.SUPERVISED);
     add(
         "a",
         Service.of("own", "web", "", 80).withMeta(Map.of(Service.FAIL_OPEN_KEY, "" + failsOpen)),
-        Agent.UP,
+        NodeLiveness.ALIVE,
         isOwnPassing ? Verdict.SUPERVISED : Verdict.DROPPED);
-    add("b", Service.of("lost", "web", "", 80), Agent.UNREACHABLE, Verdict.LAST_KNOWN);
+    add("b", Service.of("lost", "web", "", 80), NodeLiveness.UNREACHABLE, Verdict.LAST_KNOWN);
 
     Ranking best =
         Ranking.of(
@@ -64,9 +68,10 @@ class RankingTest {
 
   @Test
   void verdictsThatHoldOnlyHereAreNotShared() {
-    Instance lost = add("b", Service.of("1", "web", "", 80), Agent.UNREACHABLE, Verdict.LAST_KNOWN);
+    Instance lost =
+        add("b", Service.of("1", "web", "", 80), NodeLiveness.UNREACHABLE, Verdict.LAST_KNOWN);
     Instance hidden =
-        add("c", Service.of("2", "db", "", 80), Agent.UP, Verdict.UNREACHABLE_FROM_HERE);
+        add("c", Service.of("2", "db", "", 80), NodeLiveness.ALIVE, Verdict.UNREACHABLE_FROM_HERE);
 
     assertThat(lost.status()).isEqualTo(Status.PASSING);
     assertThat(lost.shared().status()).isEqualTo(Status.CRITICAL);

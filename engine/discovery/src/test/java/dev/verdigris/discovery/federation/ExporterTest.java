@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.verdigris.discovery.catalog.MemoryCatalog;
 import dev.verdigris.discovery.model.Check;
 import dev.verdigris.discovery.model.Node;
-import dev.verdigris.discovery.model.NodeLiveness;
 import dev.verdigris.discovery.model.Service;
 import dev.verdigris.discovery.model.Status;
+import dev.verdigris.healthprotocol.OwnerStatus;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -101,7 +101,7 @@ class ExporterTest {
 
   @Test
   void serviceOnAFailedHostKeepsAnEmptyRow() {
-    catalog.edit(edit -> edit.setLiveness("a", NodeLiveness.FAILED));
+    catalog.edit(edit -> edit.setOwnerStatus("a", OwnerStatus.FAILED));
 
     assertThat(update()).containsExactly("web");
     assertThat(store.exportedSummary("web").instances()).isEqualTo("[]");

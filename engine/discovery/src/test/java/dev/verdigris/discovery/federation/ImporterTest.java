@@ -11,10 +11,10 @@ import dev.verdigris.discovery.catalog.Topic;
 import dev.verdigris.discovery.model.Check;
 import dev.verdigris.discovery.model.Instance;
 import dev.verdigris.discovery.model.Node;
-import dev.verdigris.discovery.model.NodeLiveness;
 import dev.verdigris.discovery.model.NodeView;
 import dev.verdigris.discovery.model.Service;
 import dev.verdigris.discovery.model.Status;
+import dev.verdigris.healthprotocol.OwnerStatus;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -233,7 +233,7 @@ class ImporterTest implements Importer.Host {
   @Test
   void silenceDoesNotReviveTheInstancesOfAFailedNode() {
     lookUp("db");
-    eu.edit(edit -> edit.setLiveness("eu", NodeLiveness.FAILED));
+    eu.edit(edit -> edit.setOwnerStatus("eu", OwnerStatus.FAILED));
     exchange();
 
     store.region = new RegionStore.Region("eu", "unreachable", millis);

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.discovery.catalog.LimitedCatalogs;
 import dev.verdigris.discovery.model.Node;
-import dev.verdigris.discovery.model.NodeLiveness;
 import dev.verdigris.discovery.model.Service;
 import dev.verdigris.discovery.model.Status;
 import dev.verdigris.discovery.queries.QueryIndex;
+import dev.verdigris.healthprotocol.OwnerStatus;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -172,7 +172,7 @@ class CatalogZoneTest {
     dns.setStatus("a", "web", Status.CRITICAL);
     assertThat(dns.lookup("web.service.consul", "A")).isEqualTo("A 10.1.0.2");
 
-    dns.catalog.edit(edit -> edit.setLiveness("b", NodeLiveness.FAILED));
+    dns.catalog.edit(edit -> edit.setOwnerStatus("b", OwnerStatus.FAILED));
     assertThat(dns.lookup("web.service.consul", "A")).isEqualTo("NXDOMAIN");
     assertThat(dns.lookup("b.node.consul", "A")).isEqualTo("A 10.0.0.2");
   }

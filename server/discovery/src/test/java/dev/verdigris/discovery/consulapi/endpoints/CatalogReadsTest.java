@@ -14,9 +14,9 @@ import dev.verdigris.discovery.consulapi.http.TestConnection.Received;
 import dev.verdigris.discovery.consulapi.http.TestListener;
 import dev.verdigris.discovery.model.Check;
 import dev.verdigris.discovery.model.Node;
-import dev.verdigris.discovery.model.NodeLiveness;
 import dev.verdigris.discovery.model.Service;
 import dev.verdigris.discovery.model.Status;
+import dev.verdigris.healthprotocol.OwnerStatus;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -196,7 +196,7 @@ class CatalogReadsTest {
     catalog.edit(edit -> edit.putService("c", Service.of("new", "new", "", 1)));
     assertThat(listener.wakeUps()).isZero();
 
-    catalog.edit(edit -> edit.setLiveness("c", NodeLiveness.FAILED));
+    catalog.edit(edit -> edit.setOwnerStatus("c", OwnerStatus.FAILED));
     Received response = client.receive();
     assertThat(ids(response)).containsExactly("a", "b");
     assertThat(response.index()).isGreaterThan(index);

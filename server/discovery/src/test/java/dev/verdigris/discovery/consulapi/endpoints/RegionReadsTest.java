@@ -14,10 +14,10 @@ import dev.verdigris.discovery.consulapi.http.TestConnection;
 import dev.verdigris.discovery.consulapi.http.TestListener;
 import dev.verdigris.discovery.model.Check;
 import dev.verdigris.discovery.model.Node;
-import dev.verdigris.discovery.model.NodeLiveness;
 import dev.verdigris.discovery.model.Service;
 import dev.verdigris.discovery.model.Status;
 import dev.verdigris.discovery.regions.TestCoverage;
+import dev.verdigris.healthprotocol.OwnerStatus;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -83,10 +83,10 @@ class RegionReadsTest {
                 .putService("old", Service.of("web-old", "web", "", 80)));
     assertThat(client.get(path).body()).contains("web-old").doesNotContain("web-eu");
 
-    catalog.edit(edit -> edit.setLiveness("old", NodeLiveness.FAILED));
+    catalog.edit(edit -> edit.setOwnerStatus("old", OwnerStatus.FAILED));
     assertThat(client.get(path).body()).contains("web-eu").doesNotContain("web-old");
 
-    catalog.edit(edit -> edit.setLiveness("old", NodeLiveness.ALIVE));
+    catalog.edit(edit -> edit.setOwnerStatus("old", OwnerStatus.UP));
     assertThat(client.get(path).body()).contains("web-old").doesNotContain("web-eu");
   }
 
