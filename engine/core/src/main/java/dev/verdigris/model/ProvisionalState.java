@@ -20,6 +20,11 @@ public record ProvisionalState(Dependencies awaited, Dependencies stranded) {
     return new ProvisionalState(awaited.plus(other.awaited), stranded.plus(other.stranded));
   }
 
+  /// Removes the versions that `whole` lists from both sets.
+  public ProvisionalState minus(Dependencies whole) {
+    return new ProvisionalState(awaited.minus(whole), stranded.minus(whole));
+  }
+
   /// Returns this state with the writers of those `contested` versions that it lists as further awaited
   /// holders. Storing a version with such a number does not show that the dependency has arrived.
   public ProvisionalState awaitingWritersOf(Dependencies contested) {

@@ -9,12 +9,7 @@ import dev.verdigris.crr.tables.Sites;
 import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.crr.versions.EpochTable;
 import dev.verdigris.crr.versions.NewIdentity;
-import dev.verdigris.crr.versions.ProvisionalVersionsTable;
-import dev.verdigris.crr.versions.VersionVectorTables;
 import dev.verdigris.model.ActorId;
-import dev.verdigris.model.ActorVersions;
-import dev.verdigris.model.RangeSet;
-import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.EpochState;
 import dev.verdigris.protocol.PersistedMember;
 import dev.verdigris.sqlite.Connection;
@@ -26,7 +21,6 @@ import dev.verdigris.time.HybridClock;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 
@@ -138,16 +132,9 @@ public final class PeerSnapshot {
             connection -> {
               try (var sql = new EngineSql(connection)) {
                 replica.apply(
-                    new Effect.Apply(
-                        List.of(),
-                        new EpochState(new EpochTable(sql, new Sites(sql)).load(), null).stored(),
-                        RangeSet.EMPTY,
-                        replica
-                            .loadProvisionalVersions()
-                            .plus(ProvisionalVersionsTable.load(sql))));
-                SortedMap<ActorId, ActorVersions> versionVector =
-                    new VersionVectorTables(sql, new Sites(sql)).load();
-                versionVector.forEach(new VersionCopier(sql, replica)::copy);
+                    List.of(),
+                    new EpochState(new EpochTable(sql, new Sites(sql)).load(), null).stored());
+                new VersionCopier(sql, replica).copyAll();
                 new IdempotencyTable(replica.sql()).replaceWith(new IdempotencyTable(sql));
                 ClusterIdentity.load(replica.connection())
                     .plus(ClusterIdentity.load(connection).authorities())
@@ -202,7 +189,6 @@ public final class PeerSnapshot {
     for (String error :
         connection.query("PRAGMA quick_check(" + INTEGRITY_ERRORS_MAX + ")").texts()) {
       if (!error.equals("ok") && !error.startsWith("NULL value in ")) {
-
         throw new IllegalStateException("the snapshot is corrupt: " + error.strip());
       }
     }

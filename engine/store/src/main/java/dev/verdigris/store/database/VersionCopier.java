@@ -1,31 +1,70 @@
 package dev.verdigris.store.database;
 
 import dev.verdigris.crr.tables.EngineSql;
+import dev.verdigris.crr.tables.Sites;
 import dev.verdigris.crr.versions.ChangesReader;
+import dev.verdigris.crr.versions.ProvisionalVersionsTable;
+import dev.verdigris.crr.versions.VersionVectorTables;
 import dev.verdigris.fork.Reissuer;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorRecords;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
+import dev.verdigris.model.Dependencies;
 import dev.verdigris.model.Epoch;
+import dev.verdigris.model.ProvisionalState;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.VersionRange;
+import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Need;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /// Copies transactions from a node's database into the snapshot or backup that is about to replace it.
 final class VersionCopier {
-  private final ChangesReader previous;
+  private final EngineSql previous;
+  private final ChangesReader changes;
   private final Replica replacement;
   private final ActorRecords epochs;
 
+  /// The provisional versions of the replacement, before it has got those of the previous database.
+  private final ProvisionalState incomplete;
+
   /// @param replacement has a new actor ID, and has merged the epochs of `previous`
   VersionCopier(EngineSql previous, Replica replacement) {
-    this.previous = new ChangesReader(previous);
+    this.previous = previous;
+    changes = new ChangesReader(previous);
     this.replacement = replacement;
     epochs = replacement.loadEpochs().records();
+    incomplete = replacement.loadProvisionalVersions();
+  }
+
+  /// Copies the transactions of all actors. The provisional versions of both databases stay so, apart from
+  /// those of which the previous database has a whole copy.
+  void copyAll() {
+    var sites = new Sites(previous);
+    ActorId previousActor = sites.actor(Sites.OWN);
+    SortedMap<ActorId, ActorVersions> available = new VersionVectorTables(previous, sites).load();
+    ProvisionalState carriedOver = ProvisionalVersionsTable.load(previous);
+    ProvisionalState both = incomplete.plus(carriedOver);
+    save(both);
+    var whole = new TreeMap<ActorId, RangeSet>();
+    available.forEach(
+        (actor, versions) -> {
+          copy(actor, versions);
+          RangeSet stored = versions.completeVersions().minus(contested(actor));
+          whole.put(
+              actor,
+              actor.equals(previousActor) ? stored : carriedOver.settledAmong(actor, stored));
+        });
+    save(both.minus(Dependencies.of(whole)));
+  }
+
+  private void save(ProvisionalState provisional) {
+    replacement.apply(new Effect.Apply(List.of(), List.of(), RangeSet.EMPTY, provisional));
   }
 
   /// Copies the transactions of one actor that the replacement may lack.
@@ -37,17 +76,21 @@ final class VersionCopier {
     RangeSet missing = available.completeVersions().minus(stored);
     RangeSet inBoth = available.completeVersions().intersect(stored);
     read(actor, missing, replacement::apply);
-    reissue(actor, inBoth.intersect(Epoch.contested(epochs.get(actor).epochs())));
+    reissue(actor, inBoth.intersect(contested(actor).plus(incomplete.listed(actor))));
   }
 
-  /// After a fork, the replacement can have another transaction under the same number, and the previous database
-  /// may have the only copy of its own.
-  private void reissue(ActorId forked, RangeSet contested) {
+  private RangeSet contested(ActorId actor) {
+    return Epoch.contested(epochs.get(actor).epochs());
+  }
+
+  /// The replacement can have a version's number without its changes: another transaction after a fork, or a
+  /// provisional version. The previous database may have the only copy of those changes.
+  private void reissue(ActorId writer, RangeSet versions) {
     ActorId unused = replacement.actor();
     ActorId newActor =
-        Reissuer.actorAbove(forked, new ActorId(unused.high(), ~unused.low() ^ forked.low()));
+        Reissuer.actorAbove(writer, new ActorId(unused.high(), ~unused.low() ^ writer.low()));
     var reissuer = new Reissuer(newActor, version -> replacement.apply(List.of(version)));
-    read(forked, contested, changesets -> changesets.forEach(reissuer::add));
+    read(writer, versions, changesets -> changesets.forEach(reissuer::add));
     reissuer.finish();
   }
 
@@ -55,7 +98,7 @@ final class VersionCopier {
     for (RangeSet.Range range : versions.ranges()) {
       for (long version = range.first(); version <= range.last(); version++) {
         var changesets = new ArrayList<Changeset>();
-        previous.readAll(new Need.Whole(actor, VersionRange.of(version, version)), changesets::add);
+        changes.readAll(new Need.Whole(actor, VersionRange.of(version, version)), changesets::add);
         onVersion.accept(changesets);
       }
     }

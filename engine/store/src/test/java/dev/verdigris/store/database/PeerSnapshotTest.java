@@ -6,6 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.verdigris.crr.types.CheckProgress;
 import dev.verdigris.model.ActorId;
+import dev.verdigris.model.Changeset;
+import dev.verdigris.model.Dependencies;
+import dev.verdigris.model.ProvisionalState;
+import dev.verdigris.model.RangeSet;
+import dev.verdigris.model.VersionRange;
+import dev.verdigris.protocol.Effect;
+import dev.verdigris.protocol.Need;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.OpenMode;
 import dev.verdigris.sqlite.SqliteException;
@@ -16,7 +23,9 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -30,6 +39,7 @@ class PeerSnapshotTest {
   private static final ActorId OTHER = new ActorId(0, 2);
   private static final ActorId JOINER = new ActorId(0, 3);
   private static final ActorId NEW_ACTOR = new ActorId(0, 4);
+  private static final ActorId LOST = new ActorId(0, 5);
   private static final String SECRET = "local secret";
 
   private final HybridClock clock = new HybridClock(() -> 1_000_000_000L);
@@ -124,6 +134,75 @@ class PeerSnapshotTest {
       assertThat(rows(restored)).isEqualTo("1sender 2other 4original 5clone");
     }
     assertConsistent(snapshot);
+  }
+
+  @Test
+  void writeThatIsProvisionalInTheSnapshotIsCompletedFromThePreviousDatabase() {
+    Path before = storeWriteOfJoinerWithoutItsValue();
+    PeerSnapshot.create(database, snapshot, () -> false);
+
+    try (Replica joiner = PeerSnapshot.receive(snapshot, NEW_ACTOR, clock, () -> false)) {
+      PeerSnapshot.copyMissingState(joiner, before);
+
+      assertThat(rows(joiner)).isEqualTo("1joiner 2other");
+      assertThat(joiner.loadProvisionalVersions().stranded().versions()).containsOnlyKeys(LOST);
+    }
+    assertConsistent(snapshot);
+  }
+
+  @Test
+  void writeThatIsProvisionalInBothDatabasesStaysProvisional() {
+    storeWriteOfJoinerWithoutItsValue();
+    Path before = directory.resolve("second.db");
+    PeerSnapshot.create(database, before, () -> false);
+    PeerSnapshot.receive(before, new ActorId(0, 9), clock, () -> false).close();
+    PeerSnapshot.create(database, snapshot, () -> false);
+
+    try (Replica joiner = PeerSnapshot.receive(snapshot, NEW_ACTOR, clock, () -> false)) {
+      PeerSnapshot.copyMissingState(joiner, before);
+
+      assertThat(joiner.loadProvisionalVersions().stranded().versions())
+          .containsOnlyKeys(JOINER, LOST);
+    }
+  }
+
+  @Test
+  void writeThatIsProvisionalInABackupIsCompletedFromThePreviousDatabase() {
+    Path before = storeWriteOfJoinerWithoutItsValue();
+    SnapshotFile.copy(database, snapshot, () -> false);
+    SnapshotFile.removeActorId(snapshot, () -> false);
+
+    assertThat(SnapshotFile.resume(snapshot, JOINER, NEW_ACTOR, before, clock)).isTrue();
+
+    try (Replica restored = open(snapshot, JOINER)) {
+      assertThat(rows(restored)).isEqualTo("1joiner 2other");
+    }
+  }
+
+  /// The sender gets the joiner's update from a node that has overwritten it, and is lost before it
+  /// has sent its own write.
+  ///
+  /// @return the joiner's database
+  private Path storeWriteOfJoinerWithoutItsValue() {
+    Path before = directory.resolve("before.db");
+    try (Replica joiner = open(before, JOINER);
+        Replica sender = open(database, SENDER);
+        Replica lost = Replica.open(ReplicaConfig.memory(LOST), clock)) {
+      joiner.applySchema(SCHEMA);
+      lost.applySchema(SCHEMA);
+      Peers.sendMissing(sender, joiner);
+      write(joiner, "UPDATE t SET a = 'joiner' WHERE id = 1");
+      Peers.sendMissing(joiner, lost);
+      write(lost, "UPDATE t SET a = 'lost' WHERE id = 1");
+      var received = new ArrayList<Changeset>();
+      lost.read(new Need.Whole(JOINER, VersionRange.of(1, 1)), received::add);
+      var stranded = Dependencies.of(Map.of(JOINER, RangeSet.of(1, 1), LOST, RangeSet.of(1, 1)));
+      var provisional = new ProvisionalState(Dependencies.NONE, stranded);
+      sender.apply(new Effect.Apply(received, List.of(), RangeSet.EMPTY, provisional));
+      assertThat(sender.versionVector()).containsKey(JOINER);
+      assertThat(rows(sender)).isEqualTo("1sender 2other");
+    }
+    return before;
   }
 
   /// Returns a copy of the sender's database. Both have then written one row under the same version number.
