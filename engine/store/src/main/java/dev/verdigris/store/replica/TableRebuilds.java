@@ -55,7 +55,7 @@ final class TableRebuilds {
   /// The identities of which this node had rows or a definition before the first DDL. Null until then.
   private @Nullable Set<String> earlierTables;
 
-  /// The names, folded, that the transaction has freed by renaming a table.
+  /// The names, folded, that the transaction has freed by renaming a table, until a table is dropped under one.
   private final Set<String> freedNames = new HashSet<>();
 
   /// The latest copy of each table, by the table's ID.
@@ -109,6 +109,7 @@ final class TableRebuilds {
   private void drop(ClusterStatement statement, ReplicatedTable table, Executor executor) {
     TableCopy copy = copies.get(table.id());
     forgetCopiesOf(table);
+    freedNames.remove(Name.folded(table.name()));
     String successorName = executor.successorOf(table.name());
     ReplicatedTable successor = successorName == null ? null : engine.tables().find(successorName);
     if (successor != null && (copy == null || copy.target() == successor.id())) {

@@ -250,6 +250,18 @@ class TableRebuildTest {
     assertThat(notices).singleElement().asString().startsWith("table t replaces a dropped table");
   }
 
+  @ParameterizedTest
+  @EnumSource(names = {"RENAME_LAST", "RENAME_FIRST"})
+  void copyBackWarnsAfterARebuildInPlaceInTheSameTransaction(RebuildOrder first) {
+    List<String> notices =
+        migrate(
+            Stream.of(first, RebuildOrder.COPY_BACK)
+                .flatMap(order -> order.rebuild(SAME_COLUMNS).stream())
+                .toList());
+
+    assertThat(notices).singleElement().asString().startsWith("table t replaces a dropped table");
+  }
+
   @Test
   void copyBackThroughALocalTableWarns() {
     List<String> notices =
