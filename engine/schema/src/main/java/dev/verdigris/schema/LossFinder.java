@@ -1,7 +1,9 @@
 package dev.verdigris.schema;
 
+import dev.verdigris.crr.tables.Identities;
 import dev.verdigris.schema.TableLineage.Kind;
 import dev.verdigris.schema.TableLineage.Relation;
+import dev.verdigris.sql.Name;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -66,12 +68,16 @@ final class LossFinder {
         .ofKinds(Kind.AFTER_DROP)
         .filter(relation -> isRenamed(relation.table()))
         .filter(relation -> !lineage.isHeirOf(relation.table(), relation.other()))
-        .flatMap(
-            relation ->
-                Stream.of(
-                    new Rebuild(relation.other(), relation.table(), false),
-                    new Rebuild(relation.table(), relation.other(), true)))
+        .flatMap(LossFinder::interpretations)
         .filter(rebuild -> !isRenamed(rebuild.copy()) || wasReplaced(rebuild));
+  }
+
+  /// A table that was created under the name is no such copy, even if a later migration has renamed it.
+  private static Stream<Rebuild> interpretations(Relation relation) {
+    var asOriginal = new Rebuild(relation.table(), relation.other(), true);
+    return Name.of(relation.name()).is(Identities.initialName(relation.table()))
+        ? Stream.of(asOriginal)
+        : Stream.of(new Rebuild(relation.other(), relation.table(), false), asOriginal);
   }
 
   private boolean isRenamed(String identity) {

@@ -116,6 +116,25 @@ class ReplayedMigrationTest {
     assertOnAll(ROWS, "1,a 2,b");
   }
 
+  @Test
+  void rowsOfADroppedTableDoNotReturnWhenItsSuccessorIsSplit() {
+    b.apply(run(a, CREATE));
+    run(b, "INSERT INTO t VALUES (1, 'not seen by the drop')");
+    run(a, "DROP TABLE t", CREATE);
+    group.syncAll();
+    run(a, "INSERT INTO t VALUES (2, 'a')");
+    List<String> first = RebuildOrder.RENAME_LAST.rebuild(COLUMNS);
+    List<String> second = RebuildOrder.RENAME_FIRST.rebuild(COLUMNS);
+
+    migrate(a, MigrationUnit.MIGRATION, List.of(first, second));
+    for (String statement : Stream.concat(first.stream(), second.stream()).toList()) {
+      a.apply(run(b, statement));
+    }
+
+    assertOnAll(ROWS, "2,a");
+    assertOnAll(TABLES, "t");
+  }
+
   /// Leaves `a` with the original, and `b` with the copy.
   private void split() {
     migrate(a, MigrationUnit.MIGRATION, createAndRebuild(RebuildOrder.RENAME_LAST));
