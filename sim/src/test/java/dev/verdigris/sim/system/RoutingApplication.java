@@ -60,9 +60,10 @@ final class RoutingApplication {
     Rows before = table.read(node);
     Clients.Result result =
         clients.record(node, statement, node.execute(List.of(statement), waitsForReplicas));
-    if (result.write() != null) {
-      List<String> replaced = statement.startsWith("REPLACE") ? List.of("" + key) : List.of();
-      table.history().record(result.write(), before, table.read(node), replaced);
+    if (result.write() != null && statement.startsWith("REPLACE")) {
+      table.history().recordReplacement(result.write(), before, table.read(node), "" + key);
+    } else if (result.write() != null) {
+      table.history().record(result.write(), before, table.read(node), List.of());
     }
     return result;
   }

@@ -3,6 +3,7 @@ package dev.verdigris.sim.system;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -35,6 +36,9 @@ final class TableHistory {
   private final List<String> columns;
   private final SortedMap<String, Map<String, List<CellWrite>>> cellsByKey = new TreeMap<>();
 
+  /// The writes that have deleted a row and inserted it again, by its key.
+  private final Map<String, Set<Write>> reinsertions = new TreeMap<>();
+
   /// @param columns all that the table has at any time
   TableHistory(String name, List<String> columns) {
     this.name = name;
@@ -59,6 +63,14 @@ final class TableHistory {
               new CellWrite(write, key, column, value, isInsert, replacedBy(write, old, writes)));
         }
       }
+    }
+  }
+
+  /// Records a `REPLACE`, which deletes an existing row before it inserts the new one.
+  void recordReplacement(Write write, Rows before, Rows after, String key) {
+    record(write, before, after, List.of(key));
+    if (before.byKey().containsKey(key)) {
+      reinsertions.computeIfAbsent(key, _ -> new HashSet<>()).add(write);
     }
   }
 
@@ -112,6 +124,9 @@ final class TableHistory {
         String value = shown.row(key).get(column);
         List<CellWrite> writes =
             cellsByKey.getOrDefault(key, Map.of()).getOrDefault(column, List.of());
+        if (value == null && shown.byKey().containsKey(key) && mayAwaitInsert(writes, required)) {
+          continue;
+        }
         String reason = contradiction(key, value, writes, required, discarded);
         if (reason != null) {
           return Optional.of(
@@ -126,6 +141,20 @@ final class TableHistory {
       }
     }
     return Optional.empty();
+  }
+
+  /// An update that overtakes a `REPLACE` removes the old row, so its other cells are empty until that arrives.
+  private boolean mayAwaitInsert(List<CellWrite> writes, Predicate<CellWrite> required) {
+    List<CellWrite> present = writes.stream().filter(required).toList();
+    return writes.stream()
+        .filter(each -> reinsertions.getOrDefault(each.key, Set.of()).contains(each.write))
+        .anyMatch(
+            replacement ->
+                present.stream()
+                    .noneMatch(
+                        each ->
+                            each.write == replacement.write
+                                || each.replaced.get(replacement.write.id)));
   }
 
   private @Nullable String contradiction(
