@@ -8,9 +8,11 @@ import java.util.Map;
 ///
 /// @param exceptions the instances whose verdict is not the default for `liveness`
 public record OwnerStatus(NodeLiveness liveness, Map<String, Verdict> exceptions) {
-  public static final OwnerStatus UP = new OwnerStatus(NodeLiveness.ALIVE, Map.of());
-  public static final OwnerStatus FAILED = new OwnerStatus(NodeLiveness.FAILED, Map.of());
-  public static final OwnerStatus EXTERNAL = new OwnerStatus(NodeLiveness.EXTERNAL, Map.of());
+  public static final OwnerStatus UP = new OwnerStatus(NodeLiveness.ALIVE, Collections.emptyMap());
+  public static final OwnerStatus FAILED =
+      new OwnerStatus(NodeLiveness.FAILED, Collections.emptyMap());
+  public static final OwnerStatus EXTERNAL =
+      new OwnerStatus(NodeLiveness.EXTERNAL, Collections.emptyMap());
 
   /// The judgement of one instance.
   public enum Verdict {
