@@ -11,14 +11,18 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// The bounded queues of the event loop: one for inputs from the store, sync streams and
-/// operators, one for messages from peers, and one for the chunks of large local transactions, which go last.
+/// The bounded queues of the event loop, in the order of their priority:
+///
+/// 1. Membership packets, so that a backlog of changes does not make a node look dead.
+/// 2. Inputs from the store, sync streams and operators.
+/// 3. Other messages from peers.
+/// 4. The chunks of large local transactions.
+///
+/// The first two priorities are bounded, so a flood of packets or of sync sessions cannot starve the rest.
 ///
 /// When the input queue is full, producers block, because a dropped input would leave a state
-/// machine waiting forever. When the message queue is full, the oldest message is dropped; the
-/// protocols recover from message loss. Inputs have priority, so a flood of messages cannot starve
-/// results from the database. That priority is bounded, so a flood of incoming sync sessions cannot
-/// starve membership messages.
+/// machine waiting forever. When a queue of packets or messages is full, its oldest item is dropped; the
+/// protocols recover from message loss.
 ///
 /// Consecutive commits are combined into one input, because sending them to a peer together costs
 /// little more than sending one.
@@ -28,8 +32,8 @@ public final class Inbox {
   static final int INPUTS_MAX = 4_096;
   static final int MESSAGES_MAX = 16_384;
 
-  /// The maximum number of consecutive inputs taken while a message is waiting.
-  static final int CONSECUTIVE_INPUTS_MAX = 16;
+  /// The maximum number of consecutive items taken from one queue while a lower one has an item.
+  static final int CONSECUTIVE_MAX = 16;
 
   /// The maximum number of commits in one input. A full batch always wakes the event loop.
   static final int COMMIT_BATCH_MAX = 256;
@@ -48,6 +52,7 @@ public final class Inbox {
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition inputTaken = lock.newCondition();
   private final Condition localChunkTaken = lock.newCondition();
+  private final ArrayDeque<Item> membership = new ArrayDeque<>();
   private final ArrayDeque<Item> inputs = new ArrayDeque<>();
   private final ArrayDeque<Item> messages = new ArrayDeque<>();
   private final ArrayDeque<Changeset.Full> localChunks = new ArrayDeque<>();
@@ -70,6 +75,7 @@ public final class Inbox {
   /// Whether the event loop has work to do as soon as a batch of remote changes is applied.
   private boolean awaitsApplied;
 
+  private int consecutiveMembership;
   private int consecutiveInputs;
 
   /// The callback that wakes the event loop, or null if the loop is already awake.
@@ -200,20 +206,29 @@ public final class Inbox {
     }
   }
 
-  /// Adds a message from a peer, or another input that may be lost, without blocking. If the queue
-  /// is full, the oldest message is dropped.
+  /// Adds a membership packet or an event of a connection, like [#offer].
+  public void offerMembership(Input input) {
+    offer(membership, input);
+  }
+
+  /// Adds a message from a peer without blocking. If the queue is full, the oldest message is
+  /// dropped.
   public void offer(Input message) {
+    offer(messages, message);
+  }
+
+  private void offer(ArrayDeque<Item> queue, Input input) {
     Runnable wakeUp;
     lock.lock();
     try {
       if (closed) {
         return;
       }
-      if (messages.size() >= MESSAGES_MAX) {
-        messages.removeFirst();
+      if (queue.size() >= MESSAGES_MAX) {
+        queue.removeFirst();
         dropped++;
       }
-      messages.add(new Item.ForNode(message));
+      queue.add(new Item.ForNode(input));
       wakeUp = takeWakeUpAction();
     } finally {
       lock.unlock();
@@ -234,7 +249,13 @@ public final class Inbox {
       if (inputs.isEmpty()) {
         flushCommitBatch();
       }
-      if (inputs.isEmpty() && messages.isEmpty()) {
+      boolean isRestEmpty = inputs.isEmpty() && messages.isEmpty();
+      if (!membership.isEmpty() && (isRestEmpty || consecutiveMembership < CONSECUTIVE_MAX)) {
+        consecutiveMembership = Math.min(consecutiveMembership + 1, CONSECUTIVE_MAX);
+        return membership.remove();
+      }
+      consecutiveMembership = 0;
+      if (isRestEmpty) {
         Changeset.Full chunk = localChunks.poll();
         if (chunk != null) {
           localChunkBytes -= chunk.estimatedBytes();
@@ -246,7 +267,7 @@ public final class Inbox {
         this.awaitsApplied = awaitsApplied;
         return null;
       }
-      boolean messageIsDue = !messages.isEmpty() && consecutiveInputs >= CONSECUTIVE_INPUTS_MAX;
+      boolean messageIsDue = !messages.isEmpty() && consecutiveInputs >= CONSECUTIVE_MAX;
       if (inputs.isEmpty() || messageIsDue) {
         consecutiveInputs = 0;
         return messages.poll();
@@ -263,10 +284,21 @@ public final class Inbox {
     }
   }
 
+  /// Returns the number of queued packets, inputs and messages.
+  int backlog() {
+    lock.lock();
+    try {
+      return membership.size() + inputs.size() + messages.size();
+    } finally {
+      lock.unlock();
+    }
+  }
+
   boolean isEmpty() {
     lock.lock();
     try {
       return versionsAfterBatch == null
+          && membership.isEmpty()
           && inputs.isEmpty()
           && messages.isEmpty()
           && localChunks.isEmpty();

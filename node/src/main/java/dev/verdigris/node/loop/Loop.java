@@ -27,6 +27,11 @@ public final class Loop {
   /// After running for this long, the loop lets the transport read its sockets.
   private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
+  /// A turn also takes the items that were waiting at its start, up to this number. Otherwise a busy
+  /// host would read messages faster than it handles them. Their senders would not slow down,
+  /// because only a delay before the read is part of the round-trip time.
+  static final int TURN_BACKLOG_MAX = 64;
+
   /// The maximum number of inbox items processed before an expired timer fires.
   static final int ITEMS_BEFORE_TIMER_MAX = 64;
 
@@ -93,11 +98,12 @@ public final class Loop {
   private void run(BooleanSupplier step) {
     try {
       long start = clock.get().nanos();
+      int backlog = Math.min(inbox.backlog(), TURN_BACKLOG_MAX);
       do {
         if (ended.isDone() || !step.getAsBoolean()) {
           return;
         }
-      } while (clock.get().nanos() - start < TURN_NANOS);
+      } while (--backlog > 0 || clock.get().nanos() - start < TURN_NANOS);
       // Netty polls the sockets before it runs a timer, but runs ordinary tasks for up to a second.
       var _ = thread.schedule(() -> run(this::step), 0, TimeUnit.NANOSECONDS);
     } catch (RejectedExecutionException _) {

@@ -64,7 +64,7 @@ public final class PeerLink implements TransportHandler {
     } else if (receive(payload, true) instanceof Message.SwimPacket packet) {
       rejectedPeers.recordSender(from, Addresses.socket(packet.sender().address()));
       onPeerPacket(packet, from, connection);
-      inbox.offer(new Input.Received(packet));
+      inbox.offerMembership(new Input.Received(packet));
     }
   }
 
@@ -161,7 +161,7 @@ public final class PeerLink implements TransportHandler {
 
   @Override
   public void reachable(InetSocketAddress address) {
-    inbox.offer(new Input.Connected(Addresses.of(address)));
+    inbox.offerMembership(new Input.Connected(Addresses.of(address)));
   }
 
   @Override
@@ -172,7 +172,7 @@ public final class PeerLink implements TransportHandler {
         address,
         failure.reason(),
         failure.detail());
-    inbox.offer(new Input.ConnectionFailed(Addresses.of(address), describe(failure)));
+    inbox.offerMembership(new Input.ConnectionFailed(Addresses.of(address), describe(failure)));
   }
 
   private static String describe(Unreachable failure) {

@@ -60,13 +60,25 @@ class InboxTest {
       inbox.offer(message(i));
     }
     var taken = new ArrayList<Inbox.Item>();
-    for (int i = 0; i < 3 * (Inbox.CONSECUTIVE_INPUTS_MAX + 1); i++) {
+    for (int i = 0; i < 3 * (Inbox.CONSECUTIVE_MAX + 1); i++) {
       inbox.put(item(new Input.Rejoin()));
       taken.add(take());
     }
     assertThat(taken).containsSubsequence(item(message(0)), item(message(1)), item(message(2)));
-    assertThat(taken.subList(0, Inbox.CONSECUTIVE_INPUTS_MAX))
-        .containsOnly(item(new Input.Rejoin()));
+    assertThat(taken.subList(0, Inbox.CONSECUTIVE_MAX)).containsOnly(item(new Input.Rejoin()));
+  }
+
+  @Test
+  void floodOfMembershipPacketsDoesNotStarveTheRest() throws InterruptedException {
+    inbox.offer(message(1));
+    inbox.put(item(new Input.Leave()));
+    var taken = new ArrayList<Inbox.Item>();
+    for (int i = 0; i < 2 * (Inbox.CONSECUTIVE_MAX + 1); i++) {
+      inbox.offerMembership(message(2));
+      taken.add(take());
+    }
+    assertThat(taken.subList(0, Inbox.CONSECUTIVE_MAX)).containsOnly(item(message(2)));
+    assertThat(taken).containsSubsequence(item(new Input.Leave()), item(message(1)));
   }
 
   @Test

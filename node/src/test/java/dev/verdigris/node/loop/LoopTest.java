@@ -14,6 +14,7 @@ import dev.verdigris.model.Seq;
 import dev.verdigris.model.SeqRange;
 import dev.verdigris.model.SqlValue;
 import dev.verdigris.model.Timestamp;
+import dev.verdigris.node.peers.PeerLink;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.EpochState;
 import dev.verdigris.protocol.Identity;
@@ -23,11 +24,15 @@ import dev.verdigris.protocol.MemberUpdate;
 import dev.verdigris.protocol.Message;
 import dev.verdigris.protocol.PersistedMember;
 import dev.verdigris.protocol.RelayInstruction;
+import dev.verdigris.protocol.SwimBody;
 import dev.verdigris.protocol.TombstoneGcState;
 import dev.verdigris.statemachine.NodeStateMachine;
 import dev.verdigris.statemachine.ProtocolConfig;
 import dev.verdigris.time.HybridClock;
 import dev.verdigris.time.Moment;
+import dev.verdigris.wire.MessageCodec;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -207,6 +212,54 @@ class LoopTest {
       executor.run();
     }
     assertThat(done.indexOf("timer")).isEqualTo(Loop.ITEMS_BEFORE_TIMER_MAX);
+  }
+
+  @Test
+  void respondsToPingBeforeTheBacklog() throws Exception {
+    NodeStateMachine node = node(peer());
+    Identity sender = peer().update().member();
+    var from = new InetSocketAddress(InetAddress.getLoopbackAddress(), sender.address().port());
+    var ping =
+        new Message.SwimPacket(
+            sender,
+            0,
+            node.self().actor(),
+            node.self().address(),
+            new SwimBody.Ping(1),
+            List.of(),
+            List.of());
+    var done = new ArrayList<String>();
+    Consumer<Effect> driver =
+        effect -> {
+          if (effect instanceof Effect.Send(_, Message.SwimPacket packet, _)
+              && packet.body() instanceof SwimBody.Ack) {
+            done.add("ack");
+          }
+        };
+    try (var executor = new ManualExecutor()) {
+      new Loop(node, inbox, () -> Moment.START, executor, driver, failure::complete).start();
+      executor.run();
+      inbox.put(new Inbox.Item.Query(() -> done.add("backlog")));
+      new PeerLink(inbox).datagram(from, 1, MessageCodec.encode(ping));
+      executor.run();
+    }
+    assertThat(done).containsExactly("ack", "backlog");
+  }
+
+  @Test
+  void slowTurnTakesBoundedBacklogBeforeTheSocketsAreRead() throws Exception {
+    var nanos = new AtomicLong();
+    try (var executor = new ManualExecutor()) {
+      new Loop(node(), inbox, () -> new Moment(nanos.get()), executor, _ -> {}, failure::complete)
+          .start();
+      executor.run();
+      inbox.put(new Inbox.Item.Query(() -> nanos.addAndGet(Duration.ofMillis(3).toNanos())));
+      for (int i = 0; i < Loop.TURN_BACKLOG_MAX; i++) {
+        inbox.put(new Inbox.Item.Query(() -> {}));
+      }
+      executor.run();
+    }
+    assertThat(inbox.backlog()).isOne();
   }
 
   @Test
