@@ -80,6 +80,20 @@ def test_routing_compares_the_products_without_the_round_with_the_view() -> None
     assert selection.routing({"results": results})[0].rounds == {"a": [1, 3], "b": [2]}
 
 
+def test_links_leave_out_a_figure_that_a_product_lacks() -> None:
+    ours = dict.fromkeys(selection.LINKS, 1.0)
+    rounds = {"a": [ours, ours], "b": [{"quiet_p50_seconds": 2.0}]}
+    median, tail, *_ = selection.links({"rounds": rounds})
+    assert median.rounds == {"a": [1, 1], "b": [2]}
+    assert tail.rounds == {"a": [1, 1]}
+
+
+def test_headline_row_of_an_earlier_release_names_it() -> None:
+    first, *others = [Comparison(title, {"Verdigris": [1.0]}) for title in selection.HEADLINE]
+    rows = selection.headline([({"release": "1"}, [first]), ({"release": "2"}, others)], "2")
+    assert [row.title for row in rows] == [f"{first.title} (1)", *selection.HEADLINE[1:]]
+
+
 def test_settled_figures_are_the_last_windows_and_only_products_compete() -> None:
     def result(product: str, *values: float) -> runs.Report:
         windows = [dict.fromkeys(selection.COSTS, value) for value in values]
@@ -94,7 +108,7 @@ def test_settled_figures_are_the_last_windows_and_only_products_compete() -> Non
     assert memory.rounds["Verdigris"] == [16]
     assert comparison_table([cpu]).splitlines()[::2] == [
         "|  | Verdigris | Its first minute | Corrosion | plain SQLite |",
-        "| 20 updates/s: CPU, % of a core | **3.5 (3 to 4)** | 16 | 7.5 (7 to 8) | 1 |",
+        "| 20 writes/s: CPU, % of a core | **3.5 (3 to 4)** | 16 | 7.5 (7 to 8) | 1 |",
     ]
 
 

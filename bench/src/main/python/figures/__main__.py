@@ -17,7 +17,10 @@ def parse_arguments() -> argparse.Namespace:
     parser.add_argument("names", nargs="*", metavar="RUN", help=", ".join(runs.ARGUMENTS))
     parser.add_argument("--corrosion", type=Path, metavar="FILE", help="Corrosion's executable")
     parser.add_argument(
-        "--previous", type=Path, metavar="LAUNCHER", help="an earlier release, for the run routing"
+        "--previous",
+        type=Path,
+        metavar="LAUNCHER",
+        help="an earlier release, for links and routing",
     )
     parser.add_argument("--write", action="store_true", help="only write the stored results")
     parser.add_argument("--check", action="store_true", help="only check that they are written")

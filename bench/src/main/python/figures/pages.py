@@ -9,7 +9,6 @@ from figures.runs import REPOSITORY, RESULTS, Report
 from figures.tables import comparison_table
 
 PAGES = [REPOSITORY / "README.md", REPOSITORY / "docs/performance.md"]
-HEADLINE_RUNS = ["discovery", "corrosion", "settled", "routing"]
 MARKED = re.compile(r"(<!-- figures: (\w+) -->).*?(<!-- end of figures -->)", re.DOTALL)
 
 
@@ -23,15 +22,24 @@ def render(stored: dict[str, Report]) -> dict[Path, str]:
     peers = selection.database(stored["peers"])
     corrosion = selection.database(stored["corrosion"])
     settled = [row for report in long_runs for row in selection.settled(report)]
-    routing = selection.routing(stored["routing"])
-    headline = [
-        replace(accuracy["total"], title="Wrong DNS answers under faults, instance-seconds"),
-        replace(accuracy["starts"], title="Of those, in the restart tests"),
-        *selection.headline([*discovery, *corrosion, *settled, *routing]),
+    routing = selection.routing_by_view(stored["routing"]) + selection.routing(stored["routing"])
+    links = selection.links(stored["links"])
+    wrong_answers = [
+        replace(accuracy[name], title=title) for name, title in selection.WRONG_ANSWERS.items()
     ]
+    runs = [
+        (stored["links"], links),
+        (stored["routing"], routing),
+        (faults[0], wrong_answers),
+        (stored["discovery"], discovery),
+        (stored["settled"], settled),
+        (stored["corrosion"], corrosion),
+    ]
+    latest = latest_release([run for run, _ in runs])
     parts = {
-        "headline": comparison_table(headline, missing="")
-        + origin([*faults, *(stored[name] for name in HEADLINE_RUNS)]),
+        "headline": comparison_table(selection.headline(runs, latest[0]["release"]), missing="")
+        + origin(latest),
+        "links": comparison_table(links) + origin([stored["links"]]),
         "accuracy": comparison_table(list(accuracy.values()), "Wrong answers, instance-seconds")
         + origin(faults)
         + f" Runs: {len(faults)}.",
@@ -41,8 +49,7 @@ def render(stored: dict[str, Report]) -> dict[Path, str]:
         "peers": comparison_table(peers) + origin([stored["peers"]]),
         "corrosion": comparison_table(corrosion) + origin([stored["corrosion"]]),
         "routing": comparison_table(routing, f"{stored['routing']['machines']:,} machines")
-        + origin([stored["routing"]])
-        + selection.routing_by_view(stored["routing"]),
+        + origin([stored["routing"]]),
     }
     return {
         **{page: fill(page.read_text(encoding="utf-8"), parts) for page in PAGES},

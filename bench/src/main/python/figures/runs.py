@@ -11,7 +11,7 @@ Report = dict[str, Any]
 REPOSITORY = Path(__file__).resolve().parents[5]
 RESULTS = REPOSITORY / "docs/performance"
 
-DATABASE = "peers --scale 0.3 --only writes-1,writes-16,transactions,reads,events-50,memory"
+DATABASE = "peers --scale 0.3 --only writes-1,writes-16,transactions,reads,memory"
 ACCURACY = "accuracy --testbeds 3"
 
 # The arguments of `bench/run` for each run.
@@ -21,9 +21,10 @@ ARGUMENTS = {
     "discovery": "discovery --only cold,dns,health-3",
     "receiver": "receiver --members 3 --loads idle,rows=20,rows=200",
     "receiver-800": "receiver --members 800 --loads rows=200+status=20",
-    "peers": DATABASE + ",start",
-    "corrosion": DATABASE + ",verdigris,corrosion",
+    "peers": DATABASE + ",events-50,events-500,start",
+    "corrosion": DATABASE + ",events-20,events-200,events-500,verdigris,corrosion",
     "routing": "routing",
+    "links": "links",
     "accuracy-1": ACCURACY,
     "accuracy-2": ACCURACY,
     "accuracy-3": ACCURACY,
@@ -54,10 +55,12 @@ def measure(name: str, corrosion: Path | None, previous: Path | None) -> None:
     command = ["bench/run", *ARGUMENTS[name].split(), "--json", str(output)]
     if name == "corrosion" and corrosion:
         command += ["--build", f"corrosion={corrosion.resolve()}"]
-    if name in ("routing", "settled") and corrosion:
+    if name in ("links", "routing", "settled") and corrosion:
         command += ["--corrosion", str(corrosion.resolve())]
     if name == "routing" and previous:
         command += ["--build", f"{version_of(previous)}={previous.resolve()}"]
+    if name == "links" and previous:
+        command += ["--baseline", str(previous.resolve())]
     subprocess.run(command, cwd=REPOSITORY, check=True)
     report = {"release": release(), **json.loads(output.read_bytes())}
     (RESULTS / output.name).write_text(json.dumps(report) + "\n")

@@ -4,9 +4,19 @@ from collections import defaultdict
 from dataclasses import replace
 
 from figures.runs import Report
-from figures.tables import Comparison, number, summary, table
+from figures.tables import Comparison, summary, table
 
 # The titles of the figures by their names in the raw results.
+LINKS = {
+    "quiet_p50_seconds": "Across continents, quiet: write to event, p50, s",
+    "quiet_p99_seconds": "Across continents, quiet: write to event, p99, s",
+    "import_p50_seconds": "During an import of 60 MB: write to event, p50, s",
+    "import_p99_seconds": "During an import of 60 MB: write to event, p99, s",
+    "import_suspicions": "Suspicions during the import",
+    "import_bytes_per_byte": "Bytes that a host receives, per byte of the import",
+    "import_seconds": "Until all hosts have the import, s",
+    "snapshot_seconds": "A new host downloads 100 MB at 1 % loss, s",
+}
 DISCOVERY = {
     "DNS queries, per s": "DNS queries per second",
     "HTTP lookups of 3 instances, per s": "Health lookups per second over HTTP",
@@ -14,30 +24,39 @@ DISCOVERY = {
     "the first, ms": "The first status change after the start, ms",
     "First DNS query, ms": "The first DNS query, 20 s after the start, ms",
 }
+EVENT_RATES = [20, 50, 200, 500]
+EVENTS = {
+    "write to event at another node, p50, {} writes/s": "{} writes/s: write to event, p50, ms",
+    "write to event at another node, p99, {} writes/s": "{} writes/s: write to event, p99, ms",
+    "CPU time of all nodes per write, {} writes/s": "{} writes/s: CPU of all nodes per write, µs",
+}
 DATABASE = {
     "single-row writes, 1 client": "Writes per second, 1 client",
     "single-row writes, 16 clients": "Writes per second, 16 clients",
     "single-row writes, 16 clients, nodes just started": "Writes per second, just after the start",
     "transactions of 100 rows, 4 clients": "100-row transactions per second",
     "rows read by key, 16 clients": "Point reads per second, 16 clients",
-    "write to event at another node, p50, 50 writes/s": "Write to event at 50 writes/s, p50, ms",
-    "write to event at another node, p99, 50 writes/s": "Write to event at 50 writes/s, p99, ms",
-    "CPU time of all nodes per write, 50 writes/s": "CPU time of all nodes per such write, µs",
+    **{
+        name.format(rate): title.format(rate)
+        for rate in EVENT_RATES
+        for name, title in EVENTS.items()
+    },
     "process start to first response": "Restart to the first response, s",
     "resident memory of a node, under load": "Memory per node under load, MiB",
 }
 ROUTING = {
     "first rows, s": "First rows of the routing table, s",
-    "a third of the hosts fail, s": "A third of the hosts fail, until the last event, s",
+    "a third of the hosts fail, s": "One UPDATE removes a third of the routes, s",
     "opening 500 live queries, s": "Opening 500 live queries, s",
     "one machine changes, ms": "One machine changes, ms",
     "resident memory, all queries open, MiB": "Memory with all queries open, MiB",
 }
 HOSTS_VIEW = "verdigris_hosts"
+HOST_FAILURE = "A third of 800 hosts die, until their last route has left, s"
 LOADS = {
     "idle": "No changes",
-    "rows=20": "20 updates/s",
-    "rows=200": "200 updates/s",
+    "rows=20": "20 writes/s",
+    "rows=200": "200 writes/s",
     "rows=200+status=20": "200 inserts/s and 20 status changes/s",
 }
 # A settled node's costs: the title, and the factor from the unit of the raw result.
@@ -49,19 +68,29 @@ COSTS = {
 FIRST_MINUTE = "Its first minute"
 SQLITE = "plain SQLite"
 SMALL_CLUSTER = 5
+WRONG_ANSWERS = {
+    "total": "Wrong DNS answers under faults, instance-seconds",
+    "starts": "Of those, in the restart tests",
+}
 
 # The README's rows: against each product, some that Verdigris wins and some that it loses.
 HEADLINE = [
+    LINKS["quiet_p99_seconds"],
+    LINKS["import_p99_seconds"],
+    HOST_FAILURE,
+    ROUTING["first rows, s"],
+    WRONG_ANSWERS["total"],
+    WRONG_ANSWERS["starts"],
     DISCOVERY["DNS queries, per s"],
     DISCOVERY["Cold status change to watcher, p50, ms"],
     "Idle: CPU, % of a core",
     "Idle: memory, MiB",
-    "200 updates/s: CPU, % of a core",
-    "200 updates/s: memory, MiB",
+    "20 writes/s: write to event, p99, ms",
+    "20 writes/s: CPU, % of a core",
+    "200 writes/s: write to event, p99, ms",
+    "200 writes/s: CPU, % of a core",
+    "200 writes/s: memory, MiB",
     DATABASE["single-row writes, 16 clients"],
-    DATABASE["write to event at another node, p50, 50 writes/s"],
-    ROUTING["first rows, s"],
-    ROUTING["a third of the hosts fail, s"],
 ]
 HEADLINE_PRODUCTS = ["Verdigris", "Consul", "Corrosion"]
 
@@ -77,6 +106,21 @@ def accuracy(reports: list[Report]) -> dict[str, Comparison]:
                 score = total[product]
                 group.rounds.setdefault(product, []).append(score["missing"] + score["dead"])
     return groups
+
+
+def links(report: Report) -> list[Comparison]:
+    """Leaves out a product that lacks a figure."""
+    return [
+        Comparison(
+            title,
+            {
+                product: [each[name] for each in rounds]
+                for product, rounds in report["rounds"].items()
+                if name in rounds[0]
+            },
+        )
+        for name, title in LINKS.items()
+    ]
 
 
 def discovery(report: Report) -> list[Comparison]:
@@ -108,13 +152,16 @@ def database(report: Report) -> list[Comparison]:
     ]
 
 
-def headline(rows: list[Comparison]) -> list[Comparison]:
-    def narrowed(row: Comparison) -> Comparison:
-        rounds = {name: row.rounds[name] for name in HEADLINE_PRODUCTS if name in row.rounds}
-        return replace(row, rounds=rounds)
+def headline(runs: list[tuple[Report, list[Comparison]]], release: str) -> list[Comparison]:
+    """Selects the README's rows from those of the runs. A row of another release names it."""
 
-    by_title = {row.title: row for row in rows}
-    return [narrowed(by_title[title]) for title in HEADLINE]
+    def narrowed(row: Comparison, measured: str) -> Comparison:
+        rounds = {name: row.rounds[name] for name in HEADLINE_PRODUCTS if name in row.rounds}
+        title = row.title if measured == release else f"{row.title} ({measured})"
+        return replace(row, title=title, rounds=rounds)
+
+    by_title = {row.title: narrowed(row, run["release"]) for run, rows in runs for row in rows}
+    return [by_title[title] for title in HEADLINE]
 
 
 def label(product: dict[str, str]) -> str:
@@ -133,14 +180,17 @@ def routing(report: Report) -> list[Comparison]:
     return list(rows.values())
 
 
-def routing_by_view(report: Report) -> str:
-    figures = next(each["figures"] for each in report["results"] if each["product"] == HOSTS_VIEW)
-    total = number(figures["a third of the hosts fail, s"])
-    lookup = number(figures["slowest lookup, ms"])
-    return (
-        f" With `{HOSTS_VIEW}` and hosts that really failed, the last route left after {total} s,"
-        f" most of which is failure detection. The slowest lookup in that round took {lookup} ms."
-    )
+def routing_by_view(report: Report) -> list[Comparison]:
+    """Returns the figures of the round in which hosts really fail."""
+    rounds = [each["figures"] for each in report["results"] if each["product"] == HOSTS_VIEW]
+    titles = {
+        "a third of the hosts fail, s": HOST_FAILURE,
+        "slowest lookup, ms": "The slowest health lookup in that round, ms",
+    }
+    return [
+        Comparison(title, {"Verdigris": [each[name] for each in rounds]})
+        for name, title in titles.items()
+    ]
 
 
 def settled(report: Report) -> list[Comparison]:
