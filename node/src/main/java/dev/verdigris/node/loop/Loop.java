@@ -25,12 +25,12 @@ import org.jspecify.annotations.Nullable;
 /// most messages to and from peers need no handoff between threads.
 public final class Loop {
   /// After running for this long, the loop lets the transport read its sockets.
-  private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+  static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
-  /// A turn also takes the items that were waiting at its start, up to this number. Otherwise a busy
-  /// host would read messages faster than it handles them. Their senders would not slow down,
-  /// because only a delay before the read is part of the round-trip time.
-  static final int TURN_BACKLOG_MAX = 64;
+  /// A turn takes up to this long for the items that were waiting at its start. Otherwise a busy host
+  /// would read messages faster than it handles them. Their senders would not slow down, because only
+  /// a delay before the read is part of the round-trip time. A probe waits for several turns.
+  static final long BACKLOG_TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   /// The maximum number of inbox items processed before an expired timer fires.
   static final int ITEMS_BEFORE_TIMER_MAX = 64;
@@ -52,6 +52,10 @@ public final class Loop {
 
   /// The number of inbox items processed since a timer expired.
   private int itemsBeforeTimer;
+
+  /// How long the current turn has run. It continues after a wake-up, because the transport may not
+  /// have read its sockets in between.
+  private long turnNanos;
 
   private record Alarm(Moment due, Future<?> task) {}
 
@@ -97,13 +101,15 @@ public final class Loop {
   /// @param step returns whether there may be more work
   private void run(BooleanSupplier step) {
     try {
-      long start = clock.get().nanos();
-      int backlog = Math.min(inbox.backlog(), TURN_BACKLOG_MAX);
+      long start = clock.get().nanos() - turnNanos;
+      int backlog = inbox.backlog();
       do {
         if (ended.isDone() || !step.getAsBoolean()) {
           return;
         }
-      } while (--backlog > 0 || clock.get().nanos() - start < TURN_NANOS);
+        turnNanos = clock.get().nanos() - start;
+      } while (turnNanos < (--backlog > 0 ? BACKLOG_TURN_NANOS : TURN_NANOS));
+      turnNanos = 0;
       // Netty polls the sockets before it runs a timer, but runs ordinary tasks for up to a second.
       var _ = thread.schedule(() -> run(this::step), 0, TimeUnit.NANOSECONDS);
     } catch (RejectedExecutionException _) {

@@ -247,19 +247,33 @@ class LoopTest {
   }
 
   @Test
-  void slowTurnTakesBoundedBacklogBeforeTheSocketsAreRead() throws Exception {
+  void slowTurnTakesBacklogForLimitedTimeBeforeTheSocketsAreRead() throws Exception {
     var nanos = new AtomicLong();
     try (var executor = new ManualExecutor()) {
       new Loop(node(), inbox, () -> new Moment(nanos.get()), executor, _ -> {}, failure::complete)
           .start();
       executor.run();
-      inbox.put(new Inbox.Item.Query(() -> nanos.addAndGet(Duration.ofMillis(3).toNanos())));
-      for (int i = 0; i < Loop.TURN_BACKLOG_MAX; i++) {
-        inbox.put(new Inbox.Item.Query(() -> {}));
+      for (int i = 0; i < 10; i++) {
+        inbox.put(new Inbox.Item.Query(() -> nanos.addAndGet(Loop.BACKLOG_TURN_NANOS / 4)));
       }
       executor.run();
     }
-    assertThat(inbox.backlog()).isOne();
+    assertThat(inbox.backlog()).isEqualTo(6);
+  }
+
+  @Test
+  void steadyWakeUpsDoNotKeepTheSocketsFromBeingRead() throws Exception {
+    var nanos = new AtomicLong();
+    try (var executor = new ManualExecutor()) {
+      new Loop(node(), inbox, () -> new Moment(nanos.get()), executor, _ -> {}, failure::complete)
+          .start();
+      executor.run();
+      for (int i = 0; i < 10; i++) {
+        inbox.put(new Inbox.Item.Query(() -> nanos.addAndGet(Loop.TURN_NANOS / 4)));
+        executor.run();
+      }
+    }
+    assertThat(inbox.backlog()).isEqualTo(6);
   }
 
   @Test
