@@ -17,12 +17,14 @@ import dev.verdigris.crr.versions.EpochTable;
 import dev.verdigris.deletion.AbsentRow;
 import dev.verdigris.deletion.LocalRows;
 import dev.verdigris.fork.ContestedVersions;
+import dev.verdigris.model.ActorId;
 import dev.verdigris.verify.LiveKey;
 import dev.verdigris.verify.MergedVersions;
 import dev.verdigris.verify.RowState;
 import dev.verdigris.verify.TableRef;
 import dev.verdigris.verify.VerifyResponse;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -58,6 +60,7 @@ public final class AbsentRows {
     }
     Predicate<Stamp> applied = absent.versions()::contains;
     Predicate<Stamp> contested = contestedVersions(absent)::contains;
+    Predicate<Stamp> reissued = reissuedWrites();
     var states = new RowStates(sql, sites, table);
     var rows = new TableRows(sql, sites, table, deletions.appliesTo(table) ? deletions : null);
     String deleteClock = new RangeSql(table).deleteClock();
@@ -77,8 +80,10 @@ public final class AbsentRows {
           changed.accept(new RowKey(table.name(), row.key()));
         }
         removed++;
-      } else if (verdict == AbsentRow.UNDECIDED || LastWriteWins.appliesTo(table)) {
-        // Every KV write looks like an insert.
+      } else if (verdict == AbsentRow.UNDECIDED
+          || LastWriteWins.appliesTo(table)
+          || row.stamps().stream().anyMatch(reissued)) {
+        // Every KV write looks like an insert, and a reissued insert looks like a new one.
         log.addRevived(table, row);
         undecided++;
       }
@@ -87,6 +92,14 @@ public final class AbsentRows {
       new GcMarks(sql).setComparing(true);
     }
     return new LocalRows.Outcome(removed, undecided);
+  }
+
+  /// A reissue has an actor of its own, which never runs and so has no epochs.
+  private Predicate<Stamp> reissuedWrites() {
+    var stored = new EpochTable(sql, sites);
+    var lacksEpochs = new HashMap<ActorId, Boolean>();
+    return stamp ->
+        lacksEpochs.computeIfAbsent(stamp.site(), actor -> stored.load(actor).isEmpty());
   }
 
   /// Each node may know only its own branch of a fork.

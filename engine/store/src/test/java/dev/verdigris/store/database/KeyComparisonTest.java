@@ -8,8 +8,10 @@ import dev.verdigris.crr.reap.Reaper;
 import dev.verdigris.crr.types.CheckProgress;
 import dev.verdigris.deletion.KeyComparison;
 import dev.verdigris.deletion.LocalRows;
+import dev.verdigris.fork.Reissuer;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
+import dev.verdigris.model.Changeset;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.GcHorizon;
@@ -142,6 +144,20 @@ class KeyComparisonTest {
     write(copy, "INSERT INTO t VALUES (3, 'a', 'b')");
     Peers.compareKeys(copy, peer);
     assertThat(query(copy, IDS)).contains("3");
+  }
+
+  @Test
+  void deletedRowThatTheStaleNodeHasReissuedIsListed() {
+    var reissued = new ArrayList<Changeset>();
+    var reissuer = new Reissuer(new ActorId(1, 1), reissued::add);
+    Peers.writtenBy(peer).forEach(reissuer::add);
+    reissuer.finish();
+    stale.apply(reissued);
+    write(stale, "INSERT INTO t VALUES (3, 'new', 'new')");
+    deleteAndCollect("id = 1");
+    reunite();
+    assertThat(query(peer, IDS)).containsExactly("1", "2", "3");
+    assertThat(query(stale, LISTED)).containsExactly("revived 1");
   }
 
   @Test
