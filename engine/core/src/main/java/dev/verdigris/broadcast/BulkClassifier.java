@@ -15,7 +15,8 @@ public final class BulkClassifier {
   /// Beyond this, the flow that was used least recently starts again with a full allowance.
   private static final int FLOWS_MAX = 4_096;
 
-  /// A writer that exceeds the rate of this many tables in total gets a lower rate for each.
+  /// A writer that exceeds the rate of this many tables in total gets a lower rate for each, and a lower
+  /// limit for its transactions.
   private static final int TABLES_AT_FULL_RATE = 2;
 
   private static final int BUSY_WRITER_DIVISOR = 16;
@@ -56,7 +57,8 @@ public final class BulkClassifier {
     double share =
         (chunk.seqs().last().value() - chunk.seqs().first().value() + 1.0)
             / (chunk.lastSeq().value() + 1.0);
-    if (bytes / share > limits.transactionBytes()) {
+    double transactionBytes = bytes / share;
+    if (transactionBytes > limits.transactionBytes()) {
       return true;
     }
     while (!flows.isEmpty()
@@ -72,6 +74,8 @@ public final class BulkClassifier {
     if (ofWriter.hasTokens(now)) {
       ofWriter.take(bytes);
       ofTable.take(bytes);
+    } else if (transactionBytes * BUSY_WRITER_DIVISOR > limits.transactionBytes()) {
+      return true;
     } else {
       ofTable.take(bytes * BUSY_WRITER_DIVISOR);
     }

@@ -9,6 +9,7 @@ import dev.verdigris.protocol.SyncId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +18,9 @@ import org.jspecify.annotations.Nullable;
 /// are queued or being applied.
 final class ApplyQueue {
   /// @param session the sync session that delivered the changeset; null if it was broadcast
-  record Item(long number, Changeset changeset, long bytes, @Nullable SyncId session) {
+  /// @param flow null unless it was pushed as a small change
+  record Item(
+      long number, Changeset changeset, long bytes, @Nullable SyncId session, @Nullable Flow flow) {
     int changes() {
       return switch (changeset) {
         case Changeset.Full full -> Math.max(1, full.changes().size());
@@ -25,6 +28,8 @@ final class ApplyQueue {
       };
     }
   }
+
+  record Flow(ActorId writer, String table) {}
 
   private record Key(ActorId actor, DbVersion version) implements Comparable<Key> {
     @Override
@@ -41,6 +46,10 @@ final class ApplyQueue {
   private final ArrayDeque<Item> bulk = new ArrayDeque<>();
   private final ArrayDeque<Item> synced = new ArrayDeque<>();
   private final TreeMap<Key, RangeSet> covered = new TreeMap<>();
+
+  /// The queued bytes of small changes. A flow that has a backlog of its own counts as bulk data, because
+  /// even its modest rate is more than this node can apply.
+  private final HashMap<Flow, Long> flowBytes = new HashMap<>();
 
   /// Whether the last batch had only small changes although others were waiting. The next one takes those too.
   private boolean hasPassedOverBacklog;
@@ -83,11 +92,27 @@ final class ApplyQueue {
   }
 
   void add(Changeset changeset, @Nullable SyncId session, boolean isBulk) {
-    var item = new Item(nextNumber++, changeset, changeset.estimatedBytes(), session);
-    (session != null ? synced : isBulk ? bulk : small).add(item);
-    bytes += item.bytes();
+    Flow flow = session != null || isBulk ? null : flowOf(changeset);
+    var item = new Item(nextNumber++, changeset, changeset.estimatedBytes(), session, flow);
+    boolean hasOwnBacklog = flow != null && flowBytes.getOrDefault(flow, 0L) >= BACKLOG_BYTES_MIN;
+    (session != null ? synced : isBulk || hasOwnBacklog ? bulk : small).add(item);
+    countBytes(item, item.bytes());
     if (changeset instanceof Changeset.Full full) {
       covered.merge(keyOf(full), RangeSet.of(full.seqs()), RangeSet::plus);
+    }
+  }
+
+  private static @Nullable Flow flowOf(Changeset changeset) {
+    return changeset instanceof Changeset.Full full && !full.changes().isEmpty() && !full.isUrgent()
+        ? new Flow(full.actor(), full.changes().getFirst().table())
+        : null;
+  }
+
+  private void countBytes(Item item, long added) {
+    bytes += added;
+    Flow flow = item.flow();
+    if (flow != null && flowBytes.merge(flow, added, Long::sum) == 0) {
+      flowBytes.remove(flow);
     }
   }
 
@@ -99,7 +124,7 @@ final class ApplyQueue {
     if (oldest == null) {
       return false;
     }
-    bytes -= oldest.bytes();
+    countBytes(oldest, -oldest.bytes());
     untrack(oldest);
     return true;
   }
@@ -128,7 +153,7 @@ final class ApplyQueue {
         break;
       }
       queue.remove();
-      bytes -= next.bytes();
+      countBytes(next, -next.bytes());
       batch.add(next);
     }
     return batch;

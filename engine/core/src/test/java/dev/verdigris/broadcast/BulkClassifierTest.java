@@ -46,7 +46,7 @@ class BulkClassifierTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {1, 3, 40})
+  @ValueSource(ints = {1, 3, 40, 150})
   void importInSmallTransactionsIsBulkAndRoutesOfItsWriterAreNot(int tables) {
     int small = 0;
     for (int i = 0; i < 3_000; i++) { // 60 MB in 30 s
