@@ -292,6 +292,9 @@ public final class NodeStateMachine {
       }
       case Input.Leave _ -> leave(now, out);
     }
+    if (!provisional.isWaiting()) {
+      lag.onDependenciesStored();
+    }
     // Each protocol ends the step by flushing its accumulated output as a batch.
     boolean needsBatch = forks.needsBatch(now) || provisional.needsBatch();
     if (needsBatch || !isMembershipInput(input)) {
@@ -550,7 +553,8 @@ public final class NodeStateMachine {
     switch (message) {
       case SyncMessage.State(var clock, var state, _) -> {
         clocks.observePeer(peer, clock, out);
-        peerLag.onPeerState(peer, state, syncClient.comparedGroups(id), now);
+        peerLag.onPeerState(
+            peer, state, syncClient.awaitedByPeer(id), syncClient.comparedGroups(id), now);
       }
       case SyncMessage.Equal(var clock) -> {
         clocks.observePeer(peer, clock, out);

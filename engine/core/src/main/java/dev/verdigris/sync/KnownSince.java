@@ -4,6 +4,7 @@ import dev.verdigris.model.DbVersion;
 import dev.verdigris.time.Moment;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import org.jspecify.annotations.Nullable;
 
 /// When this node learned of each missing version of one actor. Not thread-safe.
 ///
@@ -52,6 +53,11 @@ final class KnownSince {
     if (latest != null) {
       entries.add(new Entry(latest.last(), now));
     }
+  }
+
+  /// Returns when the oldest missing version became known, or null if there is none.
+  @Nullable Moment oldest() {
+    return entries.isEmpty() ? null : entries.element().since();
   }
 
   /// Returns for how long the oldest missing version has been known.

@@ -2,6 +2,7 @@ package dev.verdigris.sync;
 
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
+import dev.verdigris.model.Change;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.Timestamp;
@@ -10,9 +11,10 @@ import dev.verdigris.time.HybridClock;
 import dev.verdigris.time.Moment;
 import dev.verdigris.versionvector.VersionVectorView;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Map;
+import java.util.Comparator;
+import java.util.List;
 import java.util.TreeMap;
+import java.util.function.BinaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Tracks this node's replication lag: which versions are known to exist but are not stored, and
@@ -24,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 /// wrong, or that disappeared with the only copy, does not cause permanent lag. Nor does a gap or a
 /// partial version that was lost with its writer: it stops counting once peers' states have not offered
 /// any of the actor's missing versions for as long.
+///
+/// A version that sync fetches without its overwritten changes leaves the rows as old as they were. It
+/// keeps counting until its [dependencies][#onDependenciesStored] have arrived.
 public final class LagTracker {
   static final int ACTORS_MAX = 1 << 16;
   static final Duration REPORT_TTL = Duration.ofMinutes(2);
@@ -35,6 +40,11 @@ public final class LagTracker {
 
   /// When a peer's state was last compared, so that isolation does not end the lag; null before the first.
   private @Nullable Moment comparedAt;
+
+  /// The oldest version that was fetched without some of its changes, and still awaits its dependencies.
+  private @Nullable Overwritten overwritten;
+
+  private record Overwritten(ActorId actor, Moment knownSince) {}
 
   private static final class ActorLag {
     final KnownSince known = new KnownSince();
@@ -126,9 +136,32 @@ public final class LagTracker {
   /// Records that sync fetched a missing changeset.
   public void onFetched(Changeset changeset) {
     ActorLag entry = behind.get(changeset.actor());
-    if (entry != null && changeset instanceof Changeset.Full full) {
+    if (entry == null) {
+      return;
+    }
+    if (changeset instanceof Changeset.Full full) {
       entry.lastFetchedTimestamp = full.timestamp();
     }
+    Moment since = entry.known.oldest();
+    if (since != null
+        && (overwritten == null || overwritten.knownSince().isAfter(since))
+        && omitsRows(changeset)) {
+      overwritten = new Overwritten(changeset.actor(), since);
+    }
+  }
+
+  private static boolean omitsRows(Changeset changeset) {
+    return switch (changeset) {
+      case Changeset.Cleared _ -> true;
+      case Changeset.Full full ->
+          full.changes().stream().map(Change::seq).distinct().count()
+              <= full.seqs().last().value() - full.seqs().first().value();
+    };
+  }
+
+  /// Records that no stored version awaits one that has overwritten it.
+  public void onDependenciesStored() {
+    overwritten = null;
   }
 
   /// Updates the lag after the actor's stored versions have changed.
@@ -203,18 +236,20 @@ public final class LagTracker {
   /// Returns the lag at `now`, ordered by actor ID.
   public LagView view(Moment now) {
     expireReports(now);
-    var actors = new ArrayList<LagView.OfActor>(behind.size());
-    for (Map.Entry<ActorId, ActorLag> entry : behind.entrySet()) {
-      if (isLost(entry.getValue())) {
-        continue;
-      }
-      actors.add(
-          new LagView.OfActor(
-              entry.getKey(),
-              missing(entry.getKey(), entry.getValue()),
-              age(entry.getValue(), now)));
+    var actors = new TreeMap<ActorId, LagView.OfActor>();
+    behind.forEach(
+        (actor, entry) -> {
+          if (!isLost(entry)) {
+            actors.put(actor, new LagView.OfActor(actor, missing(actor, entry), age(entry, now)));
+          }
+        });
+    if (overwritten instanceof Overwritten(var actor, var knownSince)) {
+      actors.merge(
+          actor,
+          new LagView.OfActor(actor, Math.max(1, missing(actor)), now.since(knownSince)),
+          BinaryOperator.maxBy(Comparator.comparing(LagView.OfActor::age)));
     }
-    return new LagView(actors);
+    return new LagView(List.copyOf(actors.values()));
   }
 
   /// Returns the age of the oldest missing version. Until sync has fetched something, the only measure is the

@@ -4,6 +4,7 @@ import dev.verdigris.model.ActorGroup;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorRecord;
 import dev.verdigris.model.ActorVersions;
+import dev.verdigris.model.Dependencies;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.protocol.SyncState;
 import dev.verdigris.time.Moment;
@@ -31,12 +32,12 @@ public final class PeerLag {
   /// @param oldest the last version that it then lacked, for some actors
   private record Report(long versions, Moment since, Map<ActorId, Long> oldest, Moment at) {
     Behind behindAt(Moment now) {
-      return new Behind(versions, versions == 0 ? Duration.ZERO : now.since(since), now.since(at));
+      return new Behind(versions, versions == 0 ? Duration.ZERO : at.since(since), now.since(at));
     }
   }
 
   /// @param versions the number of versions that were complete on this node but not on the peer
-  /// @param age how long the peer has been seen to lack the same versions; zero if it was not behind
+  /// @param age the time between the first and the last state that lacked the same versions, or their effect
   /// @param reportAge the time since the peer sent its state
   public record Behind(long versions, Duration age, Duration reportAge) {}
 
@@ -46,8 +47,10 @@ public final class PeerLag {
 
   /// Records a peer's state that differs from the local one.
   ///
+  /// @param awaited includes the versions that the peer has stored, but may not show yet
   /// @param groups those of which `remote` has all actors; the others were equal
-  public void onPeerState(ActorId peer, SyncState remote, List<ActorGroup> groups, Moment now) {
+  public void onPeerState(
+      ActorId peer, SyncState remote, Dependencies awaited, List<ActorGroup> groups, Moment now) {
     Report before = peers.get(peer);
     boolean lacksOldest = false;
     long versions = 0;
@@ -60,7 +63,7 @@ public final class PeerLag {
         versions += missing.count();
         lacksOldest |=
             before != null
-                && missing.ranges().getFirst().first()
+                && missing.plus(awaited.get(local.actor())).ranges().getFirst().first()
                     <= before.oldest().getOrDefault(local.actor(), 0L);
         if (latest.size() < WATCHED_ACTORS_MAX) {
           latest.put(local.actor(), missing.ranges().getLast().last());

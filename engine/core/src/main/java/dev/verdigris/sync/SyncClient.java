@@ -420,6 +420,11 @@ public final class SyncClient {
     return Objects.requireNonNull(sessions.get(id)).comparedGroups();
   }
 
+  /// Returns the provisional versions of a session's peer, and their dependencies.
+  public Dependencies awaitedByPeer(SyncId id) {
+    return Objects.requireNonNull(sessions.get(id)).peerProvisional.awaited();
+  }
+
   /// See [SyncMessage.Epochs#emptied].
   public void onEmptiedVersions(SyncId id, @Nullable Dependencies emptied) {
     ClientSession session = sessions.get(id);

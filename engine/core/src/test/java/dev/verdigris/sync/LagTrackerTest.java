@@ -12,6 +12,7 @@ import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.Seq;
 import dev.verdigris.model.SeqRange;
 import dev.verdigris.model.Timestamp;
+import dev.verdigris.model.VersionRange;
 import dev.verdigris.protocol.SyncState;
 import dev.verdigris.time.HybridClock;
 import dev.verdigris.time.Moment;
@@ -124,6 +125,22 @@ class LagTrackerTest {
   }
 
   @Test
+  void overwrittenVersionsCountUntilTheirDependenciesAreStored() {
+    for (int version = 1; version <= 30; version++) {
+      peerReports(A, version);
+      lag.onFetched(new Changeset.Cleared(A, VersionRange.of(version, version)));
+      store(A, version, RangeSet.EMPTY);
+      advance(Duration.ofSeconds(1));
+    }
+    assertThat(lag.view(now).actors())
+        .containsExactly(new LagView.OfActor(A, 1, Duration.ofSeconds(30)));
+
+    lag.onDependenciesStored();
+
+    assertThat(lag.view(now).actors()).isEmpty();
+  }
+
+  @Test
   void ageReflectsTimestampOfLastFetchedChangeset() {
     peerReports(A, 1_000);
     advance(Duration.ofSeconds(1));
@@ -133,6 +150,7 @@ class LagTrackerTest {
     lag.onFetched(changesetWritten(Duration.ofHours(1)));
     assertThat(lag.view(now).age()).isBetween(Duration.ofHours(1), Duration.ofMinutes(61));
     store(A, 1_000, RangeSet.EMPTY);
+    lag.onDependenciesStored();
     assertThat(lag.view(now).age()).isZero();
   }
 

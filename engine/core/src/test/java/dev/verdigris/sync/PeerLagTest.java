@@ -7,6 +7,7 @@ import dev.verdigris.model.ActorGroup;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.DbVersion;
+import dev.verdigris.model.Dependencies;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.protocol.SyncState;
 import dev.verdigris.sync.PeerLag.Behind;
@@ -38,7 +39,12 @@ class PeerLagTest {
   }
 
   private void peerReports(Map<ActorId, ActorVersions> versions) {
-    lag.onPeerState(PEER, new SyncState(new TreeMap<>(versions)), List.of(ActorGroup.ALL), now);
+    peerReports(versions, Dependencies.NONE);
+  }
+
+  private void peerReports(Map<ActorId, ActorVersions> versions, Dependencies awaited) {
+    lag.onPeerState(
+        PEER, new SyncState(new TreeMap<>(versions)), awaited, List.of(ActorGroup.ALL), now);
   }
 
   private Optional<Behind> lagOf(ActorId peer) {
@@ -89,12 +95,25 @@ class PeerLagTest {
   }
 
   @Test
+  void peerThatReceivesOnlyOverwrittenVersionsHasGrowingLag() {
+    for (int head = 11; head <= 41; head++) {
+      now = now.plus(Duration.ofSeconds(1));
+      versionVector.update(A, actorVersions(head, RangeSet.EMPTY));
+      peerReports(
+          Map.of(A, actorVersions(head - 1, RangeSet.EMPTY), B, actorVersions(5, RangeSet.EMPTY)),
+          Dependencies.of(new TreeMap<>(Map.of(A, RangeSet.of(11, head)))));
+    }
+
+    assertThat(lagOf(PEER)).map(Behind::age).contains(Duration.ofSeconds(30));
+  }
+
+  @Test
   void ageMeasuresContinuousPeerLag() {
     peerReports(Map.of());
     now = now.plus(Duration.ofSeconds(20));
     peerReports(Map.of(A, actorVersions(10, RangeSet.EMPTY)));
     now = now.plus(Duration.ofSeconds(3));
-    assertThat(lagOf(PEER)).contains(new Behind(3, Duration.ofSeconds(23), Duration.ofSeconds(3)));
+    assertThat(lagOf(PEER)).contains(new Behind(3, Duration.ofSeconds(20), Duration.ofSeconds(3)));
     lag.onEqualState(PEER, now);
     now = now.plus(Duration.ofSeconds(4));
     assertThat(lagOf(PEER)).contains(new Behind(0, Duration.ZERO, Duration.ofSeconds(4)));
