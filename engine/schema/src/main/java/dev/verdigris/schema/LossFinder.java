@@ -36,18 +36,23 @@ final class LossFinder {
   /// a failed attempt.
   ///
   /// That looks much like a replacement that is followed by `DROP TABLE`. In doubt, a table that still
-  /// has rows counts as lost.
+  /// has rows counts as lost. They may be under the other identity, whose nodes may be gone.
   ///
   /// @param identity the dropped identity under which this node had the table
   /// @param wasEmptied tests whether the drop of an identity has deleted rows, which that of a copy
   ///     never does
   /// @return null if a client has dropped the table
-  @Nullable Rebuild findLoss(String identity, boolean hasRows, Predicate<String> wasEmptied) {
+  @Nullable Rebuild findLoss(
+      String identity, Predicate<String> hasRows, Predicate<String> wasEmptied) {
     return possibleRebuilds()
         .filter(rebuild -> rebuild.original().equals(identity) || rebuild.copy().equals(identity))
         .filter(rebuild -> lineage.isDropped(rebuild.original()))
         .filter(rebuild -> isGivenUp(rebuild, wasEmptied))
-        .filter(rebuild -> lineage.hasUnmarkedDrop(identity) ? hasRows : wasReplaced(rebuild))
+        .filter(
+            rebuild ->
+                lineage.hasUnmarkedDrop(identity)
+                    ? hasRows.test(rebuild.original()) || hasRows.test(rebuild.copy())
+                    : wasReplaced(rebuild))
         .findFirst()
         .orElse(null);
   }

@@ -126,7 +126,7 @@ final class SplitTables {
     LossFinder.Rebuild loss =
         losses.findLoss(
             dropped,
-            storedAs(dropped).anyMatch(marks::hasLiveRows),
+            identity -> storedAs(identity).anyMatch(marks::hasLiveRows),
             copy -> storedAs(copy).anyMatch(marks::hasRowsDeletedByDrop));
     // A rebuild that begins with a rename leaves the original with a temporary name.
     String name =

@@ -496,6 +496,18 @@ class ReplayedMigrationTest {
     assertOnAll(ROWS, "1,a 2,old");
   }
 
+  @ParameterizedTest
+  @EnumSource(names = {"RENAME_LAST", "RENAME_FIRST"})
+  void replayingNodeWithoutRowsKeepsTheTableOfAnEarlierReleaseOnItsOwn(RebuildOrder order) {
+    migrate(a, MigrationUnit.STATEMENT, createAndRebuild(order));
+
+    rebuildAsEarlierRelease(order, "INSERT INTO t VALUES (1, 'old')")
+        .forEach(each -> a.apply(List.of(each)));
+
+    assertThat(text(a, ROWS)).isEqualTo("1,old");
+    assertOnAll(ROWS, "1,old");
+  }
+
   @Test
   void renamedTableWhoseCopyAnEarlierReleaseHasDroppedSurvivesAReplacingReplay() {
     a.apply(rebuildAsEarlierRelease(CREATE_AND_RENAME, RebuildOrder.RENAME_FIRST));
