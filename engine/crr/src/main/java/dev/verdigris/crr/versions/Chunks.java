@@ -90,13 +90,14 @@ public final class Chunks {
   public static Changeset.Full join(List<Changeset.Full> chunks) {
     Changeset.Full any = chunks.getFirst();
     // The lowest last sequence number wins: on its sender, later versions have overwritten the
-    // rest.
+    // rest. The version log could not list those changes, so this node would never pass them on.
     Seq last =
         chunks.stream().map(Changeset.Full::lastSeq).min(Comparator.naturalOrder()).orElseThrow();
     // The sort must be stable: overlapping chunks may hold different remaining changes of one row.
     List<Change> changes =
         chunks.stream()
             .flatMap(chunk -> chunk.changes().stream())
+            .filter(change -> !change.seq().isAfter(last))
             .sorted(Comparator.comparing(Change::seq))
             .toList();
     CausalContext context =

@@ -56,14 +56,15 @@ public record CompleteVersion(
     if (first.next() == null) {
       return of(firstSlice);
     }
-    Seq last = Objects.requireNonNull(buffer.lastSeq(site, number));
+    Seq buffered = Objects.requireNonNull(buffer.lastSeq(site, number));
+    Seq last = buffered.isAfter(firstSlice.lastSeq()) ? firstSlice.lastSeq() : buffered;
     return new CompleteVersion(
         actor,
         number,
-        last.isAfter(firstSlice.lastSeq()) ? firstSlice.lastSeq() : last,
+        last,
         firstSlice.timestamp(),
         firstSlice.context(),
-        () -> new Slices(stored, more),
+        () -> new Slices(stored, more, last),
         false);
   }
 
@@ -76,14 +77,18 @@ public record CompleteVersion(
   private static final class Slices implements Iterator<List<Change>> {
     private final Stored stored;
 
+    /// Later changes are omitted, as in [Chunks#join].
+    private final Seq lastSeq;
+
     /// Changes that have been read but not returned. Chunks overlap, so an unread chunk may contain
     /// earlier changes.
     private final List<Change> readAhead = new ArrayList<>();
 
     private @Nullable Seq unread = Seq.ZERO;
 
-    Slices(Stored stored, List<Changeset.Full> more) {
+    Slices(Stored stored, List<Changeset.Full> more, Seq lastSeq) {
       this.stored = stored;
+      this.lastSeq = lastSeq;
       more.forEach(chunk -> readAhead.addAll(chunk.changes()));
     }
 
@@ -99,6 +104,7 @@ public record CompleteVersion(
       }
       ChunkBuffer.Page page = stored.page(unread);
       page.chunks().forEach(chunk -> readAhead.addAll(chunk.changes()));
+      readAhead.removeIf(change -> change.seq().isAfter(lastSeq));
       readAhead.sort(Comparator.comparing(Change::seq));
       unread = page.next();
       int end = unread == null ? readAhead.size() : endBefore(unread);

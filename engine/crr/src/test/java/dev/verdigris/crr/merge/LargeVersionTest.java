@@ -62,6 +62,33 @@ class LargeVersionTest {
     assertThat(joined(two.writtenBy(one.actor()))).isEqualTo(complete);
   }
 
+  /// The other chunk is from a copy of the writer, or from a node that has imported less of the version.
+  @ParameterizedTest
+  @ValueSource(ints = {20, ROWS - 1})
+  void chunkWithLowerLastSeqLeavesNoRowsThatTheNodeWouldNotServe(int bufferedUpTo) {
+    TestDatabase one = open(TABLE);
+    TestDatabase two = open(TABLE);
+    TestDatabase three = open(TABLE);
+    one.write(FILL);
+    Changeset.Full complete = joined(one.written());
+    Changeset.Full first = part(complete, 0, 0);
+    applySingly(two, List.copyOf(Chunks.split(part(complete, 1, bufferedUpTo))));
+
+    two.apply(
+        List.of(
+            new Changeset.Full(
+                first.actor(),
+                first.version(),
+                first.changes(),
+                first.seqs(),
+                new Seq(9),
+                first.timestamp())));
+    applySingly(three, two.writtenBy(one.actor()));
+
+    assertThat(two.rows("SELECT count(*) FROM t")).isEqualTo("10");
+    assertThat(three.digest()).isEqualTo(two.digest());
+  }
+
   /// In versions imported from Corrosion, each cell has its own sequence number.
   @Test
   void rowSplitAcrossChunksIsWrittenAtomically() {
