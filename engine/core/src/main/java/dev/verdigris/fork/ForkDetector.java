@@ -273,11 +273,11 @@ public final class ForkDetector {
       List<Epoch> epochs = epochsOf(push.rumors());
       return epochs.isEmpty() ? effect : new Effect.Send(to, push.withEpochs(epochs), isBulk);
     }
-    if (effect instanceof Effect.Apply(var batch, _, var pushed, var provisional)
+    if (effect instanceof Effect.Apply(var batch, _, var pushed, var repeated, var provisional)
         && !unsaved.isEmpty()) {
       saving = List.copyOf(unsaved);
       unsaved.clear();
-      return new Effect.Apply(batch, saving, pushed, provisional);
+      return new Effect.Apply(batch, saving, pushed, repeated, provisional);
     }
     if (effect instanceof Effect.OpenSync(var session, var to, var start)
         && start.epochDigest() == null) {

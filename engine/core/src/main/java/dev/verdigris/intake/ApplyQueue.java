@@ -19,8 +19,14 @@ import org.jspecify.annotations.Nullable;
 final class ApplyQueue {
   /// @param session the sync session that delivered the changeset; null if it was broadcast
   /// @param flow null unless it was pushed as a small change
+  /// @param isRepeated whether another copy was queued or being applied when it arrived
   record Item(
-      long number, Changeset changeset, long bytes, @Nullable SyncId session, @Nullable Flow flow) {
+      long number,
+      Changeset changeset,
+      long bytes,
+      @Nullable SyncId session,
+      @Nullable Flow flow,
+      boolean isRepeated) {
     int changes() {
       return switch (changeset) {
         case Changeset.Full full -> Math.max(1, full.changes().size());
@@ -93,7 +99,9 @@ final class ApplyQueue {
 
   void add(Changeset changeset, @Nullable SyncId session, boolean isBulk) {
     Flow flow = session != null || isBulk ? null : flowOf(changeset);
-    var item = new Item(nextNumber++, changeset, changeset.estimatedBytes(), session, flow);
+    var item =
+        new Item(
+            nextNumber++, changeset, changeset.estimatedBytes(), session, flow, covers(changeset));
     boolean hasOwnBacklog = flow != null && flowBytes.getOrDefault(flow, 0L) >= BACKLOG_BYTES_MIN;
     (session != null ? synced : isBulk || hasOwnBacklog ? bulk : small).add(item);
     countBytes(item, item.bytes());

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The single entry point for remote changesets on their way to the database. It performs no I/O
@@ -261,7 +262,13 @@ public final class Intake {
       for (ApplyQueue.Item item : applying) {
         batch.add(item.changeset());
       }
-      out.accept(new Effect.Apply(batch, List.of(), pushedPositions()));
+      out.accept(
+          new Effect.Apply(
+              batch,
+              List.of(),
+              positionsOf(item -> item.session() == null),
+              positionsOf(ApplyQueue.Item::isRepeated),
+              null));
     }
   }
 
@@ -269,11 +276,11 @@ public final class Intake {
     return delay == null && !queue.isEmpty();
   }
 
-  private RangeSet pushedPositions() {
+  private RangeSet positionsOf(Predicate<ApplyQueue.Item> selected) {
     var runs = new ArrayList<RangeSet.Range>();
     int first = 0;
     for (int i = 0; i <= applying.size(); i++) {
-      if (i == applying.size() || applying.get(i).session() != null) {
+      if (i == applying.size() || !selected.test(applying.get(i))) {
         if (first < i) {
           runs.add(new RangeSet.Range(first, i - 1));
         }

@@ -41,17 +41,27 @@ public sealed interface Effect {
   /// @param epochs to be stored in the same transaction; if there are any, `batch` may be empty
   /// @param pushed the positions in `batch` of the changesets that came by broadcast. The store leaves
   ///     those to sync that update a row whose tombstone it may have collected
+  /// @param repeated the positions in `batch` of second copies of changesets, which statistics must not count
   /// @param provisional replaces the stored provisional versions in the same transaction; null if they
   ///     have not changed
   record Apply(
       List<Changeset> batch,
       List<Epoch> epochs,
       RangeSet pushed,
+      RangeSet repeated,
       @Nullable ProvisionalState provisional)
       implements Effect {
     public Apply {
       batch = List.copyOf(batch);
       epochs = List.copyOf(epochs);
+    }
+
+    public Apply(
+        List<Changeset> batch,
+        List<Epoch> epochs,
+        RangeSet pushed,
+        @Nullable ProvisionalState provisional) {
+      this(batch, epochs, pushed, RangeSet.EMPTY, provisional);
     }
 
     public Apply(List<Changeset> batch, List<Epoch> epochs, RangeSet pushed) {

@@ -212,8 +212,8 @@ public final class NodeStateMachine {
   }
 
   private Effect withProvisionalVersions(Effect effect) {
-    return effect instanceof Effect.Apply(var batch, var epochs, var pushed, _)
-        ? new Effect.Apply(batch, epochs, pushed, provisional.takeUnsaved(batch))
+    return effect instanceof Effect.Apply(var batch, var epochs, var pushed, var repeated, _)
+        ? new Effect.Apply(batch, epochs, pushed, repeated, provisional.takeUnsaved(batch))
         : effect;
   }
 

@@ -117,6 +117,18 @@ class IntakeTest {
   }
 
   @Test
+  void syncedCopyOfQueuedChangesetIsMarkedAsRepeated() {
+    Intake intake = intake(100, 100);
+    push(intake, completeVersion(A, 1));
+    intake.offerSynced(SESSION, completeVersion(A, 1));
+    intake.offerSynced(SESSION, completeVersion(A, 2));
+
+    assertThat(flush(intake))
+        .containsExactly(completeVersion(A, 1), completeVersion(A, 1), completeVersion(A, 2));
+    assertThat(((Effect.Apply) effects.getLast()).repeated()).isEqualTo(RangeSet.of(1, 1));
+  }
+
+  @Test
   void queuedOrStoredChangesetIsDuplicate() {
     Intake intake = intake(100, 100);
     assertThat(push(intake, completeVersion(A, 1))).isEqualTo(PushResult.FIRST_SEEN);

@@ -218,7 +218,7 @@ class HostilePeerTest {
           timers.add(key);
         }
         case Effect.StopTimer(var key) -> timers.remove(key);
-        case Effect.Apply(var batch, _, _, _) -> {
+        case Effect.Apply(var batch, _, _, _, _) -> {
           assertThat(applying).as("only one batch is applied at a time").isNull();
           applying = batch;
         }

@@ -163,7 +163,7 @@ final class TestCluster {
               });
         }
         case Effect.StopTimer(var key) -> timers.remove(key);
-        case Effect.Apply(var batch, _, _, _) ->
+        case Effect.Apply(var batch, _, _, _, _) ->
             schedule(
                 Duration.ofMillis(1),
                 unlessRestarted(

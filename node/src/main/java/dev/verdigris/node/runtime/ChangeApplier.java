@@ -11,7 +11,6 @@ import dev.verdigris.store.Replication;
 import dev.verdigris.store.StoreException;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
-import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -73,7 +72,7 @@ final class ChangeApplier {
       unappliedSinceNanos = queuedAt;
     }
     try {
-      store.apply(effect, result -> onApplied(effect.batch(), queuedAt, result));
+      store.apply(effect, result -> onApplied(effect, queuedAt, result));
     } catch (StoreException rejected) {
       LOG.log(Level.WARNING, "changes not applied reason={0}", rejected.getMessage());
       Throwable cause = store.failure();
@@ -87,7 +86,7 @@ final class ChangeApplier {
   }
 
   /// Runs on the writer thread.
-  private void onApplied(List<Changeset> batch, long queuedAt, @Nullable RemoteResult result) {
+  private void onApplied(Effect.Apply effect, long queuedAt, @Nullable RemoteResult result) {
     if (result == null) {
       failedNanos = System.nanoTime();
       inbox.submit(new Input.ApplyFailed());
@@ -98,8 +97,8 @@ final class ChangeApplier {
     MergeListener current = listener;
     current.merged(nanos);
     long now = System.currentTimeMillis();
-    for (Changeset changeset : batch) {
-      if (changeset instanceof Changeset.Full full) {
+    for (int i = 0; i < effect.batch().size(); i++) {
+      if (effect.batch().get(i) instanceof Changeset.Full full && !effect.repeated().contains(i)) {
         Duration age =
             lag.add(full.actor(), Duration.ofMillis(now - full.timestamp().unixMillis()));
         if (catchUp.isCaughtUp() || age.compareTo(RECENT_WRITE_AGE_MAX) < 0) {
