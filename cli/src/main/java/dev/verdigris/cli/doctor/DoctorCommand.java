@@ -190,7 +190,7 @@ public final class DoctorCommand extends CliCommand implements Callable<Integer>
   /// @return whether the node is reachable and should accept writes
   private boolean checkNode(Target target) {
     try (AdminClient admin = target.admin()) {
-      problems = problems(admin);
+      problems = BasicCommand.PROBLEMS.fetch(admin, ProblemReply::fromJson);
       if (ProblemChecks.preventsOtherChecks(problems)) {
         return false;
       }
@@ -322,14 +322,6 @@ public final class DoctorCommand extends CliCommand implements Callable<Integer>
     return use.use().equals("anonymous") && use.usedBytes() > MEMORY_SHARE_HIGH * use.limitBytes();
   }
 
-  private static List<ProblemReply> problems(AdminClient admin) {
-    try {
-      return BasicCommand.PROBLEMS.fetch(admin, ProblemReply::fromJson);
-    } catch (ClientException _) {
-      return List.of(); // A 0.1.0 node rejects the request. A lost connection fails the next one.
-    }
-  }
-
   /// Checks that the node accepts writes, with a transaction that acquires the writer but changes
   /// nothing.
   private void checkWrites(Target target) {
@@ -414,7 +406,7 @@ public final class DoctorCommand extends CliCommand implements Callable<Integer>
       }
       return false;
     } catch (ClientException _) {
-      return false; // A 0.1.0 node rejects the request.
+      return false; // The caller reports the failed write without its cause.
     }
   }
 
