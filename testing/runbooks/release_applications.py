@@ -1,4 +1,4 @@
-"""A case of testing/upgrade/run. pytest collects this file only if it is given its name."""
+"""Cases of testing/upgrade/run. pytest collects this file only if it is given its name."""
 
 import json
 import os
@@ -8,6 +8,8 @@ from contextlib import ExitStack
 from functools import partial
 from itertools import count, product
 from threading import Event
+
+import pytest
 
 from harness import launchers
 from harness.addresses import reserve_port
@@ -169,4 +171,41 @@ def test_applications_work_while_releases_are_mixed(cluster: Cluster) -> None:
         watcher.result()
 
     for host in hosts:
+        host.run("db", "check")
+
+
+@pytest.mark.parametrize("replays_in_place", [True, False])
+def test_applications_replay_a_rebuild_in_the_other_way(
+    cluster: Cluster, replays_in_place: bool
+) -> None:
+    """An upgraded host that is behind repeats the rebuild of a host of the previous release."""
+
+    def rebuild(host: Host, is_in_place: bool) -> None:
+        creation, steps = MIGRATIONS
+        host.execute(*creation)
+        for transaction in [steps] if is_in_place else [(step,) for step in steps]:
+            host.execute(*transaction)
+
+    old, upgraded, behind = cluster.create("a", "b", "c", launcher=launchers.previous())
+    for host in upgraded, behind:
+        host.stop()
+        host.launcher = launchers.current()
+        cluster.start(host)
+    behind.stop()
+    rebuild(old, not replays_in_place)
+    old.execute("INSERT INTO users VALUES (1, 'before')")
+    cluster.await_column("SELECT count(*) FROM sqlite_schema WHERE name = 'users'", [1])
+    cluster.await_column("SELECT id FROM users", [1])
+    cluster.stop()
+
+    behind.launch()
+    await_true("the API", lambda: behind.column("SELECT 1"))
+    rebuild(behind, replays_in_place)
+    behind.execute("INSERT INTO users VALUES (2, 'replayed')")
+    cluster.start(old, upgraded)
+    cluster.await_column("SELECT id FROM users ORDER BY id", [1, 2])
+
+    old.execute("INSERT INTO users VALUES (3, 'after')")
+    cluster.await_column("SELECT id FROM users ORDER BY id", [1, 2, 3])
+    for host in cluster.hosts:
         host.run("db", "check")
