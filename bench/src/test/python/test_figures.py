@@ -72,12 +72,14 @@ def test_failed_run_keeps_the_stored_result(
     assert runs.load() == {"peers": {"release": "1"}}
 
 
-def test_routing_compares_the_products_without_the_round_with_the_view() -> None:
+def test_routing_shows_the_round_with_the_view_except_for_the_update() -> None:
     def sample(product: str, value: float) -> runs.Report:
         return {"product": product, "figures": dict.fromkeys(selection.ROUTING, value)}
 
     results = [sample("a", 1), sample("b", 2), sample("a", 3), sample(selection.HOSTS_VIEW, 9)]
-    assert selection.routing({"results": results})[0].rounds == {"a": [1, 3], "b": [2]}
+    first_rows, update, *_ = selection.routing({"results": results})
+    assert first_rows.rounds == {"a": [1, 3], "b": [2], selection.WITH_VIEW: [9]}
+    assert update.rounds == {"a": [1, 3], "b": [2]}
 
 
 def test_links_leave_out_a_figure_that_a_product_lacks() -> None:

@@ -22,14 +22,14 @@ def render(stored: dict[str, Report]) -> dict[Path, str]:
     peers = selection.database(stored["peers"])
     corrosion = selection.database(stored["corrosion"])
     settled = [row for report in long_runs for row in selection.settled(report)]
-    routing = selection.routing_by_view(stored["routing"]) + selection.routing(stored["routing"])
+    routing = selection.routing(stored["routing"])
     links = selection.links(stored["links"])
     wrong_answers = [
         replace(accuracy[name], title=title) for name, title in selection.WRONG_ANSWERS.items()
     ]
     runs = [
         (stored["links"], links),
-        (stored["routing"], routing),
+        (stored["routing"], routing + selection.routing_by_view(stored["routing"], "Verdigris")),
         (faults[0], wrong_answers),
         (stored["discovery"], discovery),
         (stored["settled"], settled),
@@ -48,7 +48,11 @@ def render(stored: dict[str, Report]) -> dict[Path, str]:
         "traffic": selection.traffic_table(receivers) + origin(receivers),
         "peers": comparison_table(peers) + origin([stored["peers"]]),
         "corrosion": comparison_table(corrosion) + origin([stored["corrosion"]]),
-        "routing": comparison_table(routing, f"{stored['routing']['machines']:,} machines")
+        "routing": comparison_table(
+            routing + selection.routing_by_view(stored["routing"], selection.WITH_VIEW),
+            f"{stored['routing']['machines']:,} machines",
+            missing="",
+        )
         + origin([stored["routing"]]),
     }
     return {

@@ -44,15 +44,17 @@ DATABASE = {
     "process start to first response": "Restart to the first response, s",
     "resident memory of a node, under load": "Memory per node under load, MiB",
 }
+HOSTS_FAIL = "a third of the hosts fail, s"
 ROUTING = {
     "first rows, s": "First rows of the routing table, s",
-    "a third of the hosts fail, s": "One UPDATE removes a third of the routes, s",
+    HOSTS_FAIL: "One UPDATE removes a third of the routes, s",
     "opening 500 live queries, s": "Opening 500 live queries, s",
     "one machine changes, ms": "One machine changes, ms",
     "resident memory, all queries open, MiB": "Memory with all queries open, MiB",
 }
 HOSTS_VIEW = "verdigris_hosts"
-HOST_FAILURE = "A third of 800 hosts die, until their last route has left, s"
+WITH_VIEW = "With `verdigris_hosts`"
+HOST_FAILURE = "A third of 800 simulated hosts die, until their last route has left, s"
 LOADS = {
     "idle": "No changes",
     "rows=20": "20 writes/s",
@@ -77,6 +79,7 @@ WRONG_ANSWERS = {
 HEADLINE = [
     LINKS["quiet_p99_seconds"],
     LINKS["import_p99_seconds"],
+    LINKS["import_seconds"],
     HOST_FAILURE,
     ROUTING["first rows, s"],
     WRONG_ANSWERS["total"],
@@ -86,10 +89,10 @@ HEADLINE = [
     "Idle: CPU, % of a core",
     "Idle: memory, MiB",
     "20 writes/s: write to event, p99, ms",
-    "20 writes/s: CPU, % of a core",
+    "20 writes/s: CPU of all nodes per write, µs",
     "200 writes/s: write to event, p99, ms",
-    "200 writes/s: CPU, % of a core",
-    "200 writes/s: memory, MiB",
+    "200 writes/s: CPU of all nodes per write, µs",
+    DATABASE["resident memory of a node, under load"],
     DATABASE["single-row writes, 16 clients"],
 ]
 HEADLINE_PRODUCTS = ["Verdigris", "Consul", "Corrosion"]
@@ -171,24 +174,28 @@ def label(product: dict[str, str]) -> str:
 
 
 def routing(report: Report) -> list[Comparison]:
-    """Leaves out the round with the view, whose times include failure detection."""
-    rows = {name: Comparison(title, {}) for name, title in ROUTING.items()}
+    """The round with the view has no `UPDATE`. It cannot win, because it runs another query."""
+    rows = {
+        name: Comparison(title, {}, references=frozenset([WITH_VIEW]))
+        for name, title in ROUTING.items()
+    }
     for sample in report["results"]:
-        if sample["product"] != HOSTS_VIEW:
-            for name, row in rows.items():
-                row.rounds.setdefault(sample["product"], []).append(sample["figures"][name])
+        product = WITH_VIEW if sample["product"] == HOSTS_VIEW else sample["product"]
+        for name, row in rows.items():
+            if (product, name) != (WITH_VIEW, HOSTS_FAIL):
+                row.rounds.setdefault(product, []).append(sample["figures"][name])
     return list(rows.values())
 
 
-def routing_by_view(report: Report) -> list[Comparison]:
-    """Returns the figures of the round in which hosts really fail."""
+def routing_by_view(report: Report, product: str) -> list[Comparison]:
+    """Returns the figures of the round in which simulated hosts die."""
     rounds = [each["figures"] for each in report["results"] if each["product"] == HOSTS_VIEW]
     titles = {
-        "a third of the hosts fail, s": HOST_FAILURE,
+        HOSTS_FAIL: HOST_FAILURE,
         "slowest lookup, ms": "The slowest health lookup in that round, ms",
     }
     return [
-        Comparison(title, {"Verdigris": [each[name] for each in rounds]})
+        Comparison(title, {product: [each[name] for each in rounds]})
         for name, title in titles.items()
     ]
 

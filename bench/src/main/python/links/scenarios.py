@@ -19,8 +19,9 @@ IMPORT_MBIT = 50
 SNAPSHOT_MEGABYTES = 100
 SNAPSHOT_MBIT = 1000
 SNAPSHOT_LOSS = 0.01
-WARM_UP_SECONDS = 15
+WARM_UP_SECONDS = 12
 QUIET_SECONDS = 10
+GAP_SECONDS = 3  # The quiet samples must have arrived before the import begins.
 AFTERMATH_SECONDS = 5  # Late copies and suspicions count too.
 ROWS_PER_MEGABYTE = 250
 POLL_SECONDS = 0.25
@@ -32,7 +33,7 @@ def measure_import(launcher: Path, kind: type[DistantHost] = DistantHost) -> Fig
         importer, *others = hosts = sites.start(SITES, SCHEMA, launcher)
         sites.set_links(IMPORT_MBIT)
         with routes.RouteTraffic(hosts) as traffic:
-            time.sleep(WARM_UP_SECONDS + QUIET_SECONDS)
+            time.sleep(WARM_UP_SECONDS + QUIET_SECONDS + GAP_SECONDS)
             suspicions = _count_suspicions(hosts)
             received = {host: sites.received_bytes(host) for host in others}
             start = time.monotonic()
@@ -42,7 +43,7 @@ def measure_import(launcher: Path, kind: type[DistantHost] = DistantHost) -> Fig
             end = time.monotonic()
             time.sleep(AFTERMATH_SECONDS)
             most_bytes = max(sites.received_bytes(host) - received[host] for host in others)
-        quiet = traffic.latencies(start - QUIET_SECONDS, start)
+        quiet = traffic.latencies(start - GAP_SECONDS - QUIET_SECONDS, start - GAP_SECONDS)
         busy = traffic.latencies(start, end)
         return {
             "quiet_samples": len(quiet),
