@@ -152,6 +152,7 @@ final class Faults {
   }
 
   private void skip(int hours) {
+    clients.pollDiscardedWrites(); // The entries expire after 30 days.
     journal.add(hours + " hours pass");
     cluster.skip(Duration.ofHours(hours));
     clients.discarded.onRetentionPassed();
