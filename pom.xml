@@ -74,7 +74,7 @@
     <store.fixtures>${maven.multiModuleProjectDirectory}/engine/store/src/test/java/dev/verdigris/store/testing</store.fixtures>
 
     <assertj.version>3.27.7</assertj.version>
-    <aws.version>2.61.7</aws.version>
+    <aws.version>2.61.10</aws.version>
     <awaitility.version>4.4.1</awaitility.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <dnsjava.version>3.7.1</dnsjava.version>
@@ -83,7 +83,7 @@
     <grpc.version>1.86.0</grpc.version>
     <jackson.version>3.3.1</jackson.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <jline.version>4.6.0</jline.version>
+    <jline.version>4.7.1</jline.version>
     <junit.version>6.1.3</junit.version>
     <logback.version>1.6.10</logback.version>
     <micrometer.version>1.18.1</micrometer.version>
@@ -548,14 +548,12 @@
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
-          <!-- 3.7.0 and later need Maven 3.9. -->
-          <version>3.6.4</version>
+          <version>3.8.1</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
-          <!-- 3.7.0 and later need Maven 3.9. -->
-          <version>3.6.1</version>
+          <version>3.7.0</version>
           <configuration>
             <!-- Bytecode verification is off because it costs each JVM a second. -->
             <argLine>@{test.jvm.agent} ${test.jvm.args} ${test.jvm.compiler} -XX:+UseSerialGC
@@ -616,6 +614,26 @@
     </pluginManagement>
     <plugins>
       <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <version>3.8.0</version>
+        <inherited>false</inherited>
+        <executions>
+          <execution>
+            <goals>
+              <goal>enforce</goal>
+            </goals>
+            <configuration>
+              <rules>
+                <requireMavenVersion>
+                  <version>[3.10,)</version>
+                </requireMavenVersion>
+              </rules>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <!-- Runs before the toolchain plugin, to give a more helpful error if there is no JDK. -->
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
@@ -655,7 +673,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-toolchains-plugin</artifactId>
-        <version>3.2.0</version>
+        <version>3.3.0</version>
         <executions>
           <execution>
             <goals>

@@ -112,7 +112,7 @@
     <dependency>
       <groupId>de.siegmar</groupId>
       <artifactId>fastcsv</artifactId>
-      <version>4.4.0</version>
+      <version>4.4.1</version>
     </dependency>
     <!-- The SQL prompt and signal handling. Terminals use the JDK's FFM API, so the JNI ones are excluded. -->
     <dependency>
@@ -232,8 +232,7 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>license-maven-plugin</artifactId>
-        <!-- Later versions need Maven 3.9. -->
-        <version>2.7.1</version>
+        <version>2.11.1</version>
         <executions>
           <execution>
             <id>dist-notices</id>

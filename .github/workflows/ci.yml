@@ -33,6 +33,9 @@ jobs:
           distribution: temurin
           java-version: 25
           cache: maven
+      - uses: stCarolas/setup-maven@v5
+        with:
+          maven-version: 3.10.3
       - run: .ci/run verify
       # With the sources and exact times, so that the build counts as up to date. Without the AOT cache,
       # which depends on the machine's files.
@@ -67,6 +70,9 @@ jobs:
           distribution: temurin
           java-version: 25
           cache: maven
+      - uses: stCarolas/setup-maven@v5
+        with:
+          maven-version: 3.10.3
       - uses: actions/download-artifact@v8
         with:
           name: build
@@ -82,11 +88,12 @@ jobs:
           cache: false # The steps run as root, which has its own caches.
       - uses: actions/setup-node@v7
         with:
-          node-version: 20
+          node-version: 26
       - uses: actions/setup-python@v7
         with:
-          python-version: "3.11"
-      - run: rustup toolchain install 1.95 --profile minimal --component rustfmt && rustup default 1.95
+          python-version: "3.15"
+      - run: rustup toolchain install 1.100 --profile minimal --component rustfmt && rustup default 1.100
+      - run: sudo ln -s /usr/bin/gcc-14 /usr/local/bin/cc # The default compiler has no C23.
       - uses: mamba-org/setup-micromamba@v3
       # Ubuntu 24.04 has PostgreSQL 16, whose results differ from those of the reference version, and
       # a bubblewrap without overlays. PostgreSQL runs as another user, so it is not in a home directory.

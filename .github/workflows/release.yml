@@ -25,12 +25,15 @@ jobs:
         with:
           distribution: temurin
           java-version: 25
+      - uses: stCarolas/setup-maven@v5
+        with:
+          maven-version: 3.10.3
       - uses: actions/setup-node@v7
         with:
-          node-version: 20
+          node-version: 26
       - uses: actions/setup-python@v7
         with:
-          python-version: "3.11"
+          python-version: "3.15"
       - run: sudo --preserve-env=CI testing/postgres/debian-packages bubblewrap dpkg-dev umoci unzip
       - run: build/release
       # As root, because Ubuntu restricts the user namespaces that bubblewrap needs.

@@ -23,8 +23,8 @@
     <errorprone.version>2.54.0</errorprone.version>
     <nullaway.version>0.14.4</nullaway.version>
     <!-- MixedMutabilityReturnType would reject `List.of()` as the empty result of a method that otherwise
-         builds a list. IfChainToSwitch asks for patterns, which the client cannot use on Java 17. -->
-    <errorprone.options>-XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=false -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec,picocli.CommandLine.Mixin,picocli.CommandLine.ParentCommand -Xep:ReferenceEquality:OFF -Xep:EffectivelyPrivate:OFF -Xep:StringSplitter:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:StringConcatToTextBlock:OFF -Xep:MissingSummary:OFF -Xep:ArrayRecordComponent:OFF -Xep:OperatorPrecedence:OFF -Xep:InvalidInlineTag:OFF -Xep:EmptyBlockTag:OFF -Xep:InvalidParam:OFF -Xep:InvalidLink:OFF -Xep:UnusedVariable:WARN -Xep:ImmutableEnumChecker:OFF -Xep:MixedMutabilityReturnType:OFF -Xep:IfChainToSwitch:OFF</errorprone.options>
+         builds a list. -->
+    <errorprone.options>-XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=false -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec,picocli.CommandLine.Mixin,picocli.CommandLine.ParentCommand -Xep:ReferenceEquality:OFF -Xep:EffectivelyPrivate:OFF -Xep:StringSplitter:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:StringConcatToTextBlock:OFF -Xep:MissingSummary:OFF -Xep:ArrayRecordComponent:OFF -Xep:OperatorPrecedence:OFF -Xep:InvalidInlineTag:OFF -Xep:EmptyBlockTag:OFF -Xep:InvalidParam:OFF -Xep:InvalidLink:OFF -Xep:UnusedVariable:WARN -Xep:ImmutableEnumChecker:OFF -Xep:MixedMutabilityReturnType:OFF</errorprone.options>
     <!-- Checks for libraries that Verdigris does not use, such as Guice, Mockito, Truth, protocol buffers
          and Android. They take a third of the time of all checks. In the argument file that javac
          reads, a trailing backslash continues the line. -->
@@ -171,7 +171,7 @@
     <dependency>
       <groupId>de.siegmar</groupId>
       <artifactId>fastcsv</artifactId>
-      <version>4.4.0</version>
+      <version>4.4.1</version>
     </dependency>
     <dependency>
       <groupId>org.jline</groupId>

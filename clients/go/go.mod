@@ -1,3 +1,3 @@
 module verdigris.dev/clients/go
 
-go 1.23
+go 1.27

@@ -14,12 +14,6 @@
   <name>Verdigris client</name>
   <description>Java client for the HTTP API.</description>
 
-  <properties>
-    <!-- Programs that use the client may run on an older Java version than the nodes. -->
-    <maven.compiler.release>17</maven.compiler.release>
-    <maven.compiler.testRelease>25</maven.compiler.testRelease>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>tools.jackson.core</groupId>

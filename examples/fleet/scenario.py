@@ -33,7 +33,7 @@ def request(proxy: Host, app: str = "shop") -> str | None:
             connection.request("GET", "/", headers={"Host": f"{app}.example.com"})
             response = connection.getresponse()
             return response.read().decode() if response.status == 200 else None
-    except (OSError, HTTPException):
+    except OSError, HTTPException:
         return None
 
 

@@ -69,14 +69,14 @@
         <dependency>
           <groupId>org.gaul</groupId>
           <artifactId>s3proxy</artifactId>
-          <version>4.1.0</version>
+          <version>4.4.0</version>
           <scope>test</scope>
         </dependency>
         <dependency>
           <!-- S3Proxy depends on several versions, and Maven would select one that is too old. -->
           <groupId>com.fasterxml.jackson.core</groupId>
           <artifactId>jackson-annotations</artifactId>
-          <version>2.22</version>
+          <version>2.23</version>
           <scope>test</scope>
         </dependency>
       </dependencies>

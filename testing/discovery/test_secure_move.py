@@ -132,7 +132,7 @@ class Writes:
 def is_admitted(host: Host, context: ssl.SSLContext) -> bool:
     try:
         request(HTTPS_PORT, "GET", "/v1/status/leader", host=host.ip, tls=context)
-    except (OSError, HTTPException):
+    except OSError, HTTPException:
         return False
     return True
 

@@ -35,7 +35,7 @@ class DistantHost(Host):
 
     _token = ""
 
-    def join(self, first: "DistantHost | None") -> None:
+    def join(self, first: DistantHost | None) -> None:
         """Joins the cluster of its first host, or else creates one."""
         self.settings.clear()
         if first:
@@ -61,7 +61,9 @@ class Sites:
         self._kind = kind
         program = directory / "sites"
         source = Path(__file__).with_suffix(".c")
-        subprocess.run(["cc", "-O2", "-Wall", "-Werror", "-o", program, source], check=True)
+        subprocess.run(
+            ["cc", "-std=gnu23", "-O2", "-Wall", "-Werror", "-o", program, source], check=True
+        )
         # A real network does not slow down when its hosts are busy.
         self._emulator = resources.enter_context(
             subprocess.Popen(

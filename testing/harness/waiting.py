@@ -3,17 +3,14 @@
 import time
 from collections.abc import Callable
 from http.client import HTTPException
-from typing import TypeVar
 
 from dns.exception import Timeout
-
-T = TypeVar("T")
 
 TIMEOUT_SECONDS = 300  # On an overloaded machine, a node has taken 35 s to start.
 POLL_SECONDS = 0.05
 
 
-def await_true(what: str, probe: Callable[[], T | None], pause_seconds_max: float = 2) -> T:
+def await_true[T](what: str, probe: Callable[[], T | None], pause_seconds_max: float = 2) -> T:
     """Returns the first true result of `probe`. A failed request counts as false."""
     start = time.monotonic()
     while True:

@@ -35,7 +35,7 @@ class Kubelet:
         self.directory = directory
         self.pods: list[Pod] = []
 
-    def create_pod(self, workload: Json, name: str) -> "Pod":
+    def create_pod(self, workload: Json, name: str) -> Pod:
         """Creates a pod with a new address, and with the volume of an earlier one of its name.
 
         `name` is that of a StatefulSet's pod, or of the Kubernetes node for a DaemonSet.

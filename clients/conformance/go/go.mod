@@ -1,6 +1,6 @@
 module verdigris.dev/clients/conformance/driver
 
-go 1.23
+go 1.27
 
 require verdigris.dev/clients/go v0.0.0
 

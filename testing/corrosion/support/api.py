@@ -20,7 +20,7 @@ from harness.waiting import TIMEOUT_SECONDS
 class Response:
     """A response whose head has arrived. Reading raises ConnectionError if the stream breaks."""
 
-    def __init__(self, parts: "queue.Queue[Any]", cancel: Callable[[], None]) -> None:
+    def __init__(self, parts: queue.Queue[Any], cancel: Callable[[], None]) -> None:
         self._parts = parts
         self.cancel = cancel
         self.headers: dict[str, str] = self._next()

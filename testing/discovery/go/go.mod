@@ -1,10 +1,10 @@
 module verdigris.dev/testing/discovery
 
-go 1.26.7
+go 1.27
 
 tool github.com/hashicorp/consul-template
 
-require github.com/hashicorp/consul/api v1.34.5
+require github.com/hashicorp/consul/api v1.35.0
 
 require (
 	dario.cat/mergo v1.0.2 // indirect
@@ -56,7 +56,7 @@ require (
 	github.com/spf13/cast v1.7.0 // indirect
 	golang.org/x/crypto v0.57.0 // indirect
 	golang.org/x/exp v0.0.0-20260218203240-3dfff04db8fa // indirect
-	golang.org/x/net v0.59.0 // indirect
+	golang.org/x/net v0.60.0 // indirect
 	golang.org/x/sys v0.48.0 // indirect
 	golang.org/x/text v0.42.0 // indirect
 	golang.org/x/time v0.12.0 // indirect

@@ -20,7 +20,7 @@ class Agent(ABC):
     gossip_address: str
 
     def __init__(
-        self, name: str, directory: Path, seed: "Agent | None", admin_token: str = ""
+        self, name: str, directory: Path, seed: Agent | None, admin_token: str = ""
     ) -> None:
         """With an `admin_token`, which this object then sends, every client needs a token."""
         self.name = name

@@ -35,7 +35,7 @@ service_prefix "" { policy = "write" }
 class Host:
     """The agent has Consul's standard ports, and ACLs that deny by default."""
 
-    def __init__(self, name: str, ip: str, directory: Path, server: "Host | None") -> None:
+    def __init__(self, name: str, ip: str, directory: Path, server: Host | None) -> None:
         self.name = name
         self.ip = ip
         self.is_server = server is None

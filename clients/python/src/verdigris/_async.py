@@ -130,7 +130,7 @@ class AsyncClient:
 
     async def _chunks(
         self, sql: str, params: Params, timeout: float | None
-    ) -> AsyncGenerator[Iterator[Row], None]:
+    ) -> AsyncGenerator[Iterator[Row]]:
         """Yields no rows once a node has accepted the query, and then the rows of each read."""
         call = self._call("/v1/queries", encode_statement((sql, params)), timeout)
         call = replace(call, query={"require_joined": "true"})

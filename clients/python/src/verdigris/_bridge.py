@@ -6,11 +6,9 @@ import sys
 import threading
 from collections.abc import AsyncGenerator, Coroutine
 from concurrent.futures import CancelledError, Future
-from typing import Any, Generic, Self, TypeVar
+from typing import Any, Self
 
-T = TypeVar("T")
-
-_threads: dict[int, "_LoopThread"] = {}
+_threads: dict[int, _LoopThread] = {}
 """By process ID, because a thread does not survive `fork`."""
 
 
@@ -27,7 +25,7 @@ def _is_in_finalizer() -> bool:
     return isinstance(threading.current_thread(), _LoopThread) or sys.is_finalizing()
 
 
-def _submit(coroutine: Coroutine[Any, Any, T]) -> Future[T]:
+def _submit[T](coroutine: Coroutine[Any, Any, T]) -> Future[T]:
     thread = _threads.get(os.getpid())
     if thread is None:
         created = _LoopThread()
@@ -42,7 +40,7 @@ def _submit(coroutine: Coroutine[Any, Any, T]) -> Future[T]:
     return asyncio.run_coroutine_threadsafe(coroutine, thread.loop)
 
 
-def run(coroutine: Coroutine[Any, Any, T]) -> T:
+def run[T](coroutine: Coroutine[Any, Any, T]) -> T:
     """Waits for the result. An exception such as `KeyboardInterrupt` cancels the coroutine."""
     future = _submit(coroutine)
     try:
@@ -51,10 +49,10 @@ def run(coroutine: Coroutine[Any, Any, T]) -> T:
         future.cancel()
 
 
-class BlockingIterator(Generic[T]):
+class BlockingIterator[T]:
     """Advances an asynchronous generator on demand. Other threads may call only `stop`."""
 
-    def __init__(self, source: AsyncGenerator[T, None]) -> None:
+    def __init__(self, source: AsyncGenerator[T]) -> None:
         self._source = source
         self._pending: Future[T] = Future()
         self._stopped = False
@@ -72,7 +70,7 @@ class BlockingIterator(Generic[T]):
             if self._stopped:  # Another thread may have cancelled the previous step instead.
                 raise StopIteration
             return self._pending.result()
-        except (StopAsyncIteration, CancelledError):
+        except StopAsyncIteration, CancelledError:
             raise StopIteration from None
         finally:
             self._pending.cancel()

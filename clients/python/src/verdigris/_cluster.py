@@ -143,7 +143,7 @@ class Cluster:
                 self.nodes.distrust(node, error)
             raise
 
-    async def chunks(self, node: str, response: httpx.Response) -> AsyncGenerator[bytes, None]:
+    async def chunks(self, node: str, response: httpx.Response) -> AsyncGenerator[bytes]:
         """Yields the body of a response, and fails if the node freezes."""
         source = response.aiter_bytes()
         with translating_errors(node):

@@ -97,7 +97,7 @@ def response_error(node: str, status: int, body: bytes) -> VerdigrisError:
     """Converts the body of an error response, which may come from a proxy."""
     try:
         return decode_error(node, status, json.loads(body)["error"])
-    except (ValueError, LookupError, TypeError, AttributeError):
+    except ValueError, LookupError, TypeError, AttributeError:
         text = body[:_QUOTED_BYTES_MAX].decode(errors="replace").strip()
         message = f"unexpected response with status {status} from {node}: {text}"
         return VerdigrisError(message, code="unexpected_response", node=node, status=status)

@@ -169,7 +169,7 @@ class AsyncLiveResult:
     async def __anext__(self) -> LiveEvent:
         return await anext(self._events)
 
-    async def _run(self) -> AsyncGenerator[LiveEvent, None]:
+    async def _run(self) -> AsyncGenerator[LiveEvent]:
         self._node, response = await self._cluster.read(self._subscribe)
         while True:
             watcher = asyncio.create_task(
@@ -196,7 +196,7 @@ class AsyncLiveResult:
                     candidates.append(candidates.pop(candidates.index(error.node)))
                     yield Disconnected(error)
 
-    async def _follow(self, response: httpx.Response) -> AsyncGenerator[LiveEvent, None]:
+    async def _follow(self, response: httpx.Response) -> AsyncGenerator[LiveEvent]:
         """Yields the events of one connection, and then why it ended. Raises if errors persist."""
         rows, lines = self._rows, LineDecoder(self._node)
         rows.connect(self._node, has_batches="verdigris-batches" in response.headers)

@@ -77,7 +77,7 @@ class Client:
         with closing(BlockingIterator(self._client._chunks(sql, params, timeout))) as chunks:
             yield chain(next(chunks), chain.from_iterable(chunks))
 
-    def live(self, sql: str, params: Params = (), *, heartbeat: float = 5) -> "LiveResult":
+    def live(self, sql: str, params: Params = (), *, heartbeat: float = 5) -> LiveResult:
         """Subscribes to a query. Three missed heartbeats count as a failure."""
         return LiveResult(self._client.live(sql, params, heartbeat=heartbeat))
 

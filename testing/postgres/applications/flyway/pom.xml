@@ -12,7 +12,7 @@
     <dependency>
       <groupId>org.flywaydb</groupId>
       <artifactId>flyway-database-postgresql</artifactId>
-      <version>11.19.1</version>
+      <version>13.15.0</version>
     </dependency>
     <dependency>
       <groupId>org.postgresql</groupId>

@@ -35,7 +35,7 @@ class Author(Base):
     name: Mapped[str] = mapped_column(sa.String(40), unique=True)
     active: Mapped[bool] = mapped_column(server_default=sa.true())
     joined: Mapped[datetime] = mapped_column(sa.DateTime(True), server_default=sa.func.now())
-    books: Mapped[list["Book"]] = relationship(cascade="all, delete-orphan")
+    books: Mapped[list[Book]] = relationship(cascade="all, delete-orphan")
 
 
 class Book(Base):

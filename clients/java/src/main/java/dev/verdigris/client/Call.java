@@ -34,7 +34,7 @@ record Call(Sender sender, Runnable abort) {
 
   /// Reuses an idle connection to the node, or opens a new one.
   static Call open(URI node, @Nullable SSLSocketFactory tls, Request request) throws IOException {
-    var endpoint = Endpoint.of(node, tls, !isVirtual(Thread.currentThread()));
+    var endpoint = Endpoint.of(node, tls, !Thread.currentThread().isVirtual());
     Connection idle = IdleConnections.GLOBAL.take(endpoint, System.nanoTime());
     if (idle != null) {
       return new Call(listener -> send(idle, request, listener), idle::abort);
@@ -45,13 +45,6 @@ record Call(Sender sender, Runnable abort) {
     var connection = new Connection(endpoint);
     connection.open(request.readTimeoutMillis());
     return new Call(listener -> send(connection, request, listener), connection::abort);
-  }
-
-  /// Recognizes a virtual thread by the thread group name that JEP 444 specifies, because Java 17
-  /// has no `Thread.isVirtual`.
-  private static boolean isVirtual(Thread thread) {
-    ThreadGroup group = thread.getThreadGroup();
-    return group != null && "VirtualThreads".equals(group.getName());
   }
 
   private static InputStream send(

@@ -65,26 +65,21 @@ final class Json {
   }
 
   private static void write(JsonGenerator json, @Nullable Object value) {
-    if (value == null) {
-      json.writeNull();
-    } else if (value instanceof Boolean flag) {
-      json.writeBoolean(flag);
-    } else if (value instanceof Integer number) {
-      json.writeNumber(number);
-    } else if (value instanceof Long number) {
-      json.writeNumber(number);
-    } else if (value instanceof Double number) {
-      write(json, number.doubleValue());
-    } else if (value instanceof String text) {
-      json.writeString(text);
-    } else if (value instanceof byte[] bytes) {
-      json.writeStartArray();
-      for (byte element : bytes) {
-        json.writeNumber(element & 0xff);
+    switch (value) {
+      case null -> json.writeNull();
+      case Boolean flag -> json.writeBoolean(flag);
+      case Integer number -> json.writeNumber(number);
+      case Long number -> json.writeNumber(number);
+      case Double number -> write(json, number.doubleValue());
+      case String text -> json.writeString(text);
+      case byte[] bytes -> {
+        json.writeStartArray();
+        for (byte element : bytes) {
+          json.writeNumber(element & 0xff);
+        }
+        json.writeEndArray();
       }
-      json.writeEndArray();
-    } else {
-      write(json, Parameters.toNumberOrText(value));
+      default -> write(json, Parameters.toNumberOrText(value));
     }
   }
 

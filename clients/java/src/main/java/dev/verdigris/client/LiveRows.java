@@ -28,17 +28,22 @@ public final class LiveRows {
 
   /// Applies the next event to the result.
   public void take(LiveEvent event) {
-    if (event instanceof LiveEvent.Start start) {
-      columns = start.columns();
-      rows.clear();
-      places.clear();
-      complete = false;
-      appliedChangeId = Long.MIN_VALUE;
-    } else if (event instanceof LiveEvent.Row row) {
-      put(row.rowId(), row.values());
-    } else if (event instanceof LiveEvent.Complete) {
-      complete = true;
-    } else if (event instanceof LiveEvent.Change change && change.changeId() > appliedChangeId) {
+    switch (event) {
+      case LiveEvent.Start start -> {
+        columns = start.columns();
+        rows.clear();
+        places.clear();
+        complete = false;
+        appliedChangeId = Long.MIN_VALUE;
+      }
+      case LiveEvent.Row row -> put(row.rowId(), row.values());
+      case LiveEvent.Complete _ -> complete = true;
+      case LiveEvent.Change change -> apply(change);
+    }
+  }
+
+  private void apply(LiveEvent.Change change) {
+    if (change.changeId() > appliedChangeId) {
       Optional.ofNullable(places.remove(change.rowId())).ifPresent(rows::remove);
       if (change.kind() != LiveEvent.Kind.DELETE) {
         put(change.rowId(), change.values());

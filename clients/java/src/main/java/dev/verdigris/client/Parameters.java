@@ -31,25 +31,23 @@ final class Parameters {
 
   /// Converts a value of a type that SQLite lacks. Times have the format of its date functions.
   static Object toNumberOrText(Object value) {
-    if (value instanceof BigDecimal decimal) {
-      return toNumberOrText(decimal);
-    } else if (value instanceof BigInteger integer) {
-      return toNumberOrText(new BigDecimal(integer));
-    } else if (value instanceof Instant
-        || value instanceof OffsetDateTime
-        || value instanceof ZonedDateTime) {
-      Instant instant = Instant.from((TemporalAccessor) value);
-      return toNumberOrText(LocalDateTime.ofInstant(instant, ZoneOffset.UTC));
-    } else if (value instanceof LocalDateTime time) {
-      return toNumberOrText(time.toLocalDate()) + " " + toNumberOrText(time.toLocalTime());
-    } else if (value instanceof LocalTime time) {
-      return DateTimeFormatter.ISO_LOCAL_TIME.format(time);
-    } else if (value instanceof LocalDate date && (date.getYear() < 0 || date.getYear() > 9999)) {
-      throw new IllegalArgumentException(date + " is outside SQLite's years of 0 to 9999");
-    } else if (value instanceof LocalDate || value instanceof UUID) {
-      return value.toString();
-    }
-    throw new IllegalArgumentException("unsupported parameter type: " + value.getClass().getName());
+    return switch (value) {
+      case BigDecimal decimal -> toNumberOrText(decimal);
+      case BigInteger integer -> toNumberOrText(new BigDecimal(integer));
+      case Instant _, OffsetDateTime _, ZonedDateTime _ -> {
+        Instant instant = Instant.from((TemporalAccessor) value);
+        yield toNumberOrText(LocalDateTime.ofInstant(instant, ZoneOffset.UTC));
+      }
+      case LocalDateTime time ->
+          toNumberOrText(time.toLocalDate()) + " " + toNumberOrText(time.toLocalTime());
+      case LocalTime time -> DateTimeFormatter.ISO_LOCAL_TIME.format(time);
+      case LocalDate date when date.getYear() < 0 || date.getYear() > 9999 ->
+          throw new IllegalArgumentException(date + " is outside SQLite's years of 0 to 9999");
+      case LocalDate _, UUID _ -> value.toString();
+      default ->
+          throw new IllegalArgumentException(
+              "unsupported parameter type: " + value.getClass().getName());
+    };
   }
 
   /// Prefers a number, because SQLite orders any text after all numbers.

@@ -149,24 +149,26 @@ public final class Subscription implements Iterable<LiveEvent>, AutoCloseable {
 
   /// @return the event to deliver, or null if there is nothing to deliver
   private @Nullable LiveEvent handleEvent(StreamEvent event, EventStream stream) {
-    if (event instanceof StreamEvent.Columns columns) {
-      position = null;
-      isLoading = true;
-      return new LiveEvent.Start(columns.names());
-    } else if (event instanceof StreamEvent.Row row) {
-      return new LiveEvent.Row(
-          row.rowId(), new LiveValues(Json.values(row.values()), row.sortKey()));
-    } else if (event instanceof StreamEvent.EndOfQuery end) {
-      lastChange = end.changeId();
-      return hasBatches ? null : endBatch(stream);
-    } else if (event instanceof StreamEvent.EndOfBatch) {
-      return endBatch(stream);
-    } else if (event instanceof StreamEvent.Change change) {
-      return handleChange(change, stream);
-    } else if (event instanceof StreamEvent.Failure failure) {
-      fail(ClientException.decode(200, failure.error()));
-    }
-    return null; // also ignores event types that newer nodes may add
+    return switch (event) {
+      case StreamEvent.Columns columns -> {
+        position = null;
+        isLoading = true;
+        yield new LiveEvent.Start(columns.names());
+      }
+      case StreamEvent.Row row ->
+          new LiveEvent.Row(row.rowId(), new LiveValues(Json.values(row.values()), row.sortKey()));
+      case StreamEvent.EndOfQuery end -> {
+        lastChange = end.changeId();
+        yield hasBatches ? null : endBatch(stream);
+      }
+      case StreamEvent.EndOfBatch _ -> endBatch(stream);
+      case StreamEvent.Change change -> handleChange(change, stream);
+      case StreamEvent.Failure failure -> {
+        fail(ClientException.decode(200, failure.error()));
+        yield null;
+      }
+      case StreamEvent.Notification _, StreamEvent.Unknown _ -> null;
+    };
   }
 
   private @Nullable LiveEvent handleChange(StreamEvent.Change change, EventStream stream) {

@@ -238,16 +238,18 @@ public final class VerdigrisClient {
     try (body;
         JsonParser json = Json.parser(body)) {
       while (json.nextToken() != null) {
-        StreamEvent event = StreamEvent.fromJson(JsonTree.read(json));
-        if (event instanceof StreamEvent.Columns columns) {
-          sink.columns(columns.names());
-        } else if (event instanceof StreamEvent.Row row) {
-          sink.row(Json.values(row.values()));
-        } else if (event instanceof StreamEvent.Failure failure) {
-          throw ClientException.decode(200, failure.error());
-        } else if (event instanceof StreamEvent.EndOfQuery end) {
-          readToEnd(json);
-          return end.seconds();
+        switch (StreamEvent.fromJson(JsonTree.read(json))) {
+          case StreamEvent.Columns columns -> sink.columns(columns.names());
+          case StreamEvent.Row row -> sink.row(Json.values(row.values()));
+          case StreamEvent.Failure failure -> throw ClientException.decode(200, failure.error());
+          case StreamEvent.EndOfQuery end -> {
+            readToEnd(json);
+            return end.seconds();
+          }
+          case StreamEvent.EndOfBatch _,
+              StreamEvent.Change _,
+              StreamEvent.Notification _,
+              StreamEvent.Unknown _ -> {}
         }
       }
       throw ClientException.of(

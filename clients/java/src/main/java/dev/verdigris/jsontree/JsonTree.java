@@ -17,7 +17,7 @@ import tools.jackson.core.json.JsonFactory;
 /// Reads a JSON value as a `Map` (in document order), `List`, `String`, `Long`, `BigInteger` (an
 /// integer that exceeds 64 bits), `Double`, `Boolean` or null.
 ///
-/// The client cannot use the server's reader: it runs on Java 17, and depends on no other module.
+/// The client cannot use the server's reader, because it depends on no other module.
 public final class JsonTree {
   private static final JsonFactory FACTORY = new JsonFactory();
 

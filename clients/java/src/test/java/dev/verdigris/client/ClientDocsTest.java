@@ -17,12 +17,14 @@ import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import javax.tools.ToolProvider;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.core.json.JsonFactory;
 
 /// Compiles and runs the examples of `docs/guides/java-client.md`, changing only the address.
 @Timeout(120)
@@ -85,16 +87,18 @@ class ClientDocsTest {
 
   @Test
   @Tag("long")
-  void clientRunsOnJava17() throws Exception {
-    String jackson = Java17.jackson().toString();
-    Java17.compile(classes, System.getProperty("java.class.path"), Java17.client());
-    Java17.compile(classes, classes.toString(), Java17.source("Example.java", source(1)));
+  void clientRunsWithJacksonAlone() throws Exception {
+    compile(source(1));
     node.sendsAndStaysOpen(ROWS, ID);
     Process program =
         new ProcessBuilder(
-                Java17.command().toString(),
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-cp",
-                classes + File.pathSeparator + jackson,
+                String.join(
+                    File.pathSeparator,
+                    classes.toString(),
+                    locationOf(VerdigrisClient.class),
+                    locationOf(JsonFactory.class)),
                 "Example")
             .redirectErrorStream(true)
             .start();
@@ -104,8 +108,10 @@ class ClientDocsTest {
     } finally {
       program.destroyForcibly().waitFor();
     }
-    assertThat(Files.readString(Path.of("pom.xml")))
-        .contains("<maven.compiler.release>17</maven.compiler.release>");
+  }
+
+  private static String locationOf(Class<?> type) throws Exception {
+    return Path.of(type.getProtectionDomain().getCodeSource().getLocation().toURI()).toString();
   }
 
   @Test
@@ -163,8 +169,19 @@ class ClientDocsTest {
   }
 
   private Runnable compile(String source) throws Exception {
-    Java17.compile(
-        classes, System.getProperty("java.class.path"), Java17.source("Example.java", source));
+    Path file = Files.writeString(classes.resolve("Example.java"), source);
+    var errors = new ByteArrayOutputStream();
+    String[] arguments = {
+      "-proc:none",
+      "-Xlint:all,-path",
+      "-Werror",
+      "-cp",
+      System.getProperty("java.class.path"),
+      file.toString()
+    };
+    assertThat(ToolProvider.getSystemJavaCompiler().run(null, errors, errors, arguments))
+        .as(errors::toString)
+        .isZero();
     var loader = new URLClassLoader(new URL[] {classes.toUri().toURL()});
     Class<?> program = loader.loadClass("Example");
     var main = program.getDeclaredMethod("main", String[].class);
