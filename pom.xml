@@ -538,7 +538,7 @@
                 <exclude>**/node_modules/**</exclude>
               </excludes>
               <googleJavaFormat>
-                <version>1.36.1</version>
+                <version>2.0.0</version>
                 <reflowLongStrings>true</reflowLongStrings>
                 <formatJavadoc>false</formatJavadoc>
               </googleJavaFormat>

@@ -100,20 +100,19 @@ public final class Application {
 
   private static void work(SessionFactory factory) {
     addClient(factory, "Ida");
-    factory.inTransaction(
-        session -> {
-          Client ida =
-              session
-                  .createSelectionQuery("from Client where name ilike 'id%'", Client.class)
-                  .setLockMode(LockModeType.PESSIMISTIC_WRITE)
-                  .getSingleResult();
-          ida.name = "Ida B.";
-          expect(ida.invoices.getFirst().issued, ISSUED);
+    factory.inTransaction(session -> {
+      Client ida =
           session
-              .createMutationQuery("update Invoice set amount = amount / 2, state = :state")
-              .setParameter("state", State.PAID)
-              .executeUpdate();
-        });
+              .createSelectionQuery("from Client where name ilike 'id%'", Client.class)
+              .setLockMode(LockModeType.PESSIMISTIC_WRITE)
+              .getSingleResult();
+      ida.name = "Ida B.";
+      expect(ida.invoices.getFirst().issued, ISSUED);
+      session
+          .createMutationQuery("update Invoice set amount = amount / 2, state = :state")
+          .setParameter("state", State.PAID)
+          .executeUpdate();
+    });
     String query =
         "select c.version from Client c join c.invoices i where not i.reminded"
             + " and year(i.issued) = 2024 group by c.version having count(i) = 60";

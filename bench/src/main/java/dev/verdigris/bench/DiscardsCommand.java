@@ -156,13 +156,12 @@ final class DiscardsCommand extends BenchCommand {
 
     private static DbVersion commit(Replica writer, String sql, List<Integer> rows) {
       var result =
-          writer.transact(
-              session -> {
-                try (Statement statement = session.prepare(sql)) {
-                  rows.forEach(id -> statement.bindLong(1, id).run());
-                }
-                return true;
-              });
+          writer.transact(session -> {
+            try (Statement statement = session.prepare(sql)) {
+              rows.forEach(id -> statement.bindLong(1, id).run());
+            }
+            return true;
+          });
       return Objects.requireNonNull(result.commit()).version();
     }
 

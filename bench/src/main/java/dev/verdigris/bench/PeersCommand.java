@@ -67,15 +67,12 @@ final class PeersCommand extends ReportCommand {
   public Integer call() throws IOException, InterruptedException {
     var products = new ArrayList<>(others);
     PeersSettings settings =
-        validated(
-            () -> {
-              builds.forEach(
-                  (name, launcher) -> products.add(new VerdigrisProduct(name, launcher)));
-              var unchecked =
-                  new PeersSettings(only, scale, rounds, OUTPUT_DIRECTORY.resolve("peers"));
-              unchecked.check(products);
-              return unchecked;
-            });
+        validated(() -> {
+          builds.forEach((name, launcher) -> products.add(new VerdigrisProduct(name, launcher)));
+          var unchecked = new PeersSettings(only, scale, rounds, OUTPUT_DIRECTORY.resolve("peers"));
+          unchecked.check(products);
+          return unchecked;
+        });
     return list
         ? list(settings.names(products))
         : deliver(PeersBench.run(settings, products, this::progress));

@@ -63,10 +63,8 @@ final class ReceiverCommand extends ReportCommand {
     List<Load> parsed = validated(() -> loads.stream().map(Load::parse).toList());
     var contenders = new ArrayList<Contender>();
     contenders.add(new Contender.Verdigris("Verdigris", Programs.verdigris()));
-    others.launchers.forEach(
-        (name, launcher) ->
-            contenders.add(
-                new Contender.Verdigris(name, List.of(executable(launcher).toString()))));
+    others.launchers.forEach((name, launcher) ->
+        contenders.add(new Contender.Verdigris(name, List.of(executable(launcher).toString()))));
     if (others.corrosion != null) {
       contenders.add(new Contender.Corrosion(executable(others.corrosion)));
     }

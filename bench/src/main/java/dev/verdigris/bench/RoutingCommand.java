@@ -53,13 +53,12 @@ final class RoutingCommand extends ReportCommand {
     if (others.corrosion != null) {
       programs.put("Corrosion", List.of(executable(others.corrosion).toString()));
     }
-    others.launchers.forEach(
-        (name, launcher) -> {
-          require(
-              !programs.containsKey(name) && !name.equals(RoutingReport.WITH_VIEW),
-              "--build needs a name that no other product has");
-          programs.put(name, List.of(executable(launcher).toString()));
-        });
+    others.launchers.forEach((name, launcher) -> {
+      require(
+          !programs.containsKey(name) && !name.equals(RoutingReport.WITH_VIEW),
+          "--build needs a name that no other product has");
+      programs.put(name, List.of(executable(launcher).toString()));
+    });
     return deliver(
         new RoutingBench(
                 programs,

@@ -19,9 +19,8 @@ public final class DistributionLauncherExtension implements BeforeAllCallback {
     Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
         .filter(path -> path.matches(JAR))
         .findFirst()
-        .ifPresent(
-            jar ->
-                System.setProperty(
-                    JavaCommand.LAUNCHER, Path.of(jar).resolveSibling(COMMAND).toString()));
+        .ifPresent(jar ->
+            System.setProperty(
+                JavaCommand.LAUNCHER, Path.of(jar).resolveSibling(COMMAND).toString()));
   }
 }

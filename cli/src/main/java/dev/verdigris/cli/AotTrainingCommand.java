@@ -122,11 +122,10 @@ final class AotTrainingCommand extends CliCommand implements Runnable {
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
           for (List<Ports> pair : List.of(ports, ports.reversed())) {
             var _ =
-                threads.submit(
-                    () -> {
-                      DiscoveryTraining.run(pair.get(0), pair.get(1), rows / 2);
-                      return true;
-                    });
+                threads.submit(() -> {
+                  DiscoveryTraining.run(pair.get(0), pair.get(1), rows / 2);
+                  return true;
+                });
           }
           runWorkload(
               Target.client(agent.apiAddresses().getFirst(), null),

@@ -166,16 +166,15 @@ final class Examples {
 
   /// Adds the examples to the help of each command that is registered with `root`.
   static CommandLine addTo(CommandLine root) {
-    BY_COMMAND.forEach(
-        (names, lines) -> {
-          CommandLine command = find(root, names);
-          if (command != null) {
-            UsageMessageSpec help = command.getCommandSpec().usageMessage();
-            help.footerHeading("%nExamples:%n");
-            help.footer(
-                lines.stream().map(line -> "  " + line.replace("%", "%%")).toArray(String[]::new));
-          }
-        });
+    BY_COMMAND.forEach((names, lines) -> {
+      CommandLine command = find(root, names);
+      if (command != null) {
+        UsageMessageSpec help = command.getCommandSpec().usageMessage();
+        help.footerHeading("%nExamples:%n");
+        help.footer(
+            lines.stream().map(line -> "  " + line.replace("%", "%%")).toArray(String[]::new));
+      }
+    });
     return root;
   }
 

@@ -51,11 +51,9 @@ final class CommandReference {
     String rows =
         arguments
             .filter(argument -> !argument.hidden() && !argument.inherited())
-            .map(
-                argument ->
-                    "| %s | %s |\n"
-                        .formatted(
-                            syntax(argument), cell(String.join(" ", argument.description()))))
+            .map(argument ->
+                "| %s | %s |\n"
+                    .formatted(syntax(argument), cell(String.join(" ", argument.description()))))
             .collect(Collectors.joining());
     if (!rows.isEmpty()) {
       page.append("\n| Argument | Description |\n|---|---|\n").append(rows);

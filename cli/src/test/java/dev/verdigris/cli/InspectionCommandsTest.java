@@ -91,12 +91,11 @@ class InspectionCommandsTest {
     // The catalog follows the database asynchronously.
     await()
         .atMost(Duration.ofMinutes(1))
-        .untilAsserted(
-            () ->
-                assertThat(run("service explain web"))
-                    .contains("ok on a (127.0.0.1:80) is returned: ")
-                    .contains("new on a (127.0.0.1:81) is left out: ")
-                    .containsPattern("a .*check service:new .*critical"));
+        .untilAsserted(() ->
+            assertThat(run("service explain web"))
+                .contains("ok on a (127.0.0.1:80) is returned: ")
+                .contains("new on a (127.0.0.1:81) is left out: ")
+                .containsPattern("a .*check service:new .*critical"));
     assertThat(objects(run("service explain web --json")))
         .map(each -> each.get("id") + "=" + each.get("returned"))
         .containsExactlyInAnyOrder("ok=true", "new=false");
@@ -106,11 +105,10 @@ class InspectionCommandsTest {
   void membersPrintsOneLinePerHost() {
     await()
         .atMost(Duration.ofMinutes(1))
-        .untilAsserted(
-            () ->
-                assertThat(run("members"))
-                    .hasLineCount(3)
-                    .containsPattern("\na +127.0.0.1:\\d+ +alive +20\\S+Z .* member +self\n"));
+        .untilAsserted(() ->
+            assertThat(run("members"))
+                .hasLineCount(3)
+                .containsPattern("\na +127.0.0.1:\\d+ +alive +20\\S+Z .* member +self\n"));
   }
 
   @ParameterizedTest

@@ -212,13 +212,11 @@ class MainTest {
     assertThat(Commands.requiredFor("qeury")).isEqualTo(Commands.ALL.keySet());
     assertThat(Commands.requiredFor("help", "db")).isEqualTo(Commands.ALL.keySet());
     CommandLine all = Main.commandLine();
-    Commands.ALL.forEach(
-        (name, type) ->
-            assertThat(all.getSubcommands())
-                .hasEntrySatisfying(
-                    name,
-                    command ->
-                        assertThat(command.getCommandSpec().userObject()).isInstanceOf(type)));
+    Commands.ALL.forEach((name, type) ->
+        assertThat(all.getSubcommands())
+            .hasEntrySatisfying(
+                name,
+                command -> assertThat(command.getCommandSpec().userObject()).isInstanceOf(type)));
     assertThat(Examples.BY_COMMAND.keySet()).allMatch(names -> Examples.find(all, names) != null);
   }
 }

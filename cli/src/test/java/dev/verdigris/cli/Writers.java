@@ -71,13 +71,12 @@ final class Writers implements AutoCloseable {
   @Override
   public void close() {
     stopping = true;
-    threads.forEach(
-        thread -> {
-          try {
-            thread.join();
-          } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-          }
-        });
+    threads.forEach(thread -> {
+      try {
+        thread.join();
+      } catch (InterruptedException _) {
+        Thread.currentThread().interrupt();
+      }
+    });
   }
 }

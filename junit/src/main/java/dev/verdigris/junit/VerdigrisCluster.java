@@ -107,17 +107,16 @@ public final class VerdigrisCluster
   ///
   /// @throws AssertionError if that takes longer than the timeout
   public void awaitConvergence(int... indexes) {
-    await(
-        () -> {
-          var digests = new TreeMap<Integer, String>();
-          for (int index :
-              indexes.length == 0 ? runningIndexes() : IntStream.of(indexes).boxed().toList()) {
-            digests.put(index, node(index).digest());
-          }
-          return Set.copyOf(digests.values()).size() <= 1
-              ? null
-              : "the nodes did not converge; their digests are " + digests + partitionHint();
-        });
+    await(() -> {
+      var digests = new TreeMap<Integer, String>();
+      for (int index :
+          indexes.length == 0 ? runningIndexes() : IntStream.of(indexes).boxed().toList()) {
+        digests.put(index, node(index).digest());
+      }
+      return Set.copyOf(digests.values()).size() <= 1
+          ? null
+          : "the nodes did not converge; their digests are " + digests + partitionHint();
+    });
   }
 
   @Override
@@ -144,11 +143,10 @@ public final class VerdigrisCluster
     if (users++ == 0) {
       running = new RunningCluster(size, configuration);
       IntStream.range(0, size).forEach(this::start);
-      await(
-          () ->
-              IntStream.range(0, size).allMatch(this::seesAllPeers)
-                  ? null
-                  : "the nodes did not discover each other");
+      await(() ->
+          IntStream.range(0, size).allMatch(this::seesAllPeers)
+              ? null
+              : "the nodes did not discover each other");
       schema.forEach(statement -> node(0).execute(statement));
       awaitConvergence();
     }

@@ -68,15 +68,14 @@ public final class VerdigrisNode implements AutoCloseable {
   /// @return the number of rows that the statement inserted, updated or deleted
   public long execute(String sql, @Nullable Object... parameters) {
     List<SqlValue> values = Statements.toSqlValues(parameters);
-    return gate.call(
-        (actor, deadline) ->
-            written.record(
-                actor,
-                actor
-                    .store()
-                    .transact(
-                        deadline,
-                        session -> new Transaction(session, deadline).executeValues(sql, values))));
+    return gate.call((actor, deadline) ->
+        written.record(
+            actor,
+            actor
+                .store()
+                .transact(
+                    deadline,
+                    session -> new Transaction(session, deadline).executeValues(sql, values))));
   }
 
   /// Runs `work` as one transaction, and returns its result once it is committed locally. Peers
@@ -87,24 +86,23 @@ public final class VerdigrisNode implements AutoCloseable {
   /// replication, wait meanwhile, so it should not block. It must not call this node's methods.
   /// If it exceeds the node's timeout, the transaction is rolled back.
   public <T extends @Nullable Object> T transaction(Function<Transaction, T> work) {
-    return gate.call(
-        (actor, deadline) ->
-            written.record(
-                actor,
-                actor
-                    .store()
-                    .transactUngrouped(
-                        deadline,
-                        session -> {
-                          var transaction = new Transaction(session, deadline);
-                          try {
-                            T result = gate.runCallback(() -> work.apply(transaction));
-                            transaction.requireTimeLeft();
-                            return result;
-                          } finally {
-                            transaction.invalidate();
-                          }
-                        })));
+    return gate.call((actor, deadline) ->
+        written.record(
+            actor,
+            actor
+                .store()
+                .transactUngrouped(
+                    deadline,
+                    session -> {
+                      var transaction = new Transaction(session, deadline);
+                      try {
+                        T result = gate.runCallback(() -> work.apply(transaction));
+                        transaction.requireTimeLeft();
+                        return result;
+                      } finally {
+                        transaction.invalidate();
+                      }
+                    })));
   }
 
   /// Runs a read-only statement on the local database and returns all of its rows.
@@ -119,24 +117,22 @@ public final class VerdigrisNode implements AutoCloseable {
   public void forEachRow(Consumer<Row> action, String sql, @Nullable Object... parameters) {
     List<SqlValue> values = Statements.toSqlValues(parameters);
     var _ =
-        gate.call(
-            (actor, deadline) ->
-                actor
-                    .store()
-                    .query(
-                        deadline,
-                        session -> {
-                          try (Statement statement = session.prepare(sql)) {
-                            Statements.bind(statement, values);
-                            return gate.runCallback(
-                                () -> {
-                                  Statements.forEachRow(statement, action);
-                                  return true;
-                                });
-                          } catch (RuntimeException failure) {
-                            throw Failures.translate(failure, session.denialReason());
-                          }
-                        }));
+        gate.call((actor, deadline) ->
+            actor
+                .store()
+                .query(
+                    deadline,
+                    session -> {
+                      try (Statement statement = session.prepare(sql)) {
+                        Statements.bind(statement, values);
+                        return gate.runCallback(() -> {
+                          Statements.forEachRow(statement, action);
+                          return true;
+                        });
+                      } catch (RuntimeException failure) {
+                        throw Failures.translate(failure, session.denialReason());
+                      }
+                    }));
   }
 
   /// Subscribes to a deterministic `SELECT` over replicated tables. The caller must close the
@@ -185,18 +181,17 @@ public final class VerdigrisNode implements AutoCloseable {
     boolean isDone = false;
     while (!isDone) {
       isDone =
-          gate.call(
-              (actor, _) -> {
-                try {
-                  wait.accept(actor.positions(), deadline.orWhen(() -> !gate.hasActor()));
-                  return true;
-                } catch (WaitFailedException failure) {
-                  if (!gate.hasActor() && !deadline.hasPassed()) {
-                    return false;
-                  }
-                  throw failure;
-                }
-              });
+          gate.call((actor, _) -> {
+            try {
+              wait.accept(actor.positions(), deadline.orWhen(() -> !gate.hasActor()));
+              return true;
+            } catch (WaitFailedException failure) {
+              if (!gate.hasActor() && !deadline.hasPassed()) {
+                return false;
+              }
+              throw failure;
+            }
+          });
     }
   }
 
@@ -231,17 +226,15 @@ public final class VerdigrisNode implements AutoCloseable {
 
   /// Returns this node's current problems, most severe first. The list is empty if all is well.
   public List<Problem> problems() {
-    return gate.call(
-        (actor, _) ->
-            actor.problems().list().stream()
-                .map(
-                    problem ->
-                        new Problem(
-                            problem.code().code(),
-                            problem.code().isCritical(),
-                            problem.since(),
-                            problem.message()))
-                .toList());
+    return gate.call((actor, _) ->
+        actor.problems().list().stream()
+            .map(problem ->
+                new Problem(
+                    problem.code().code(),
+                    problem.code().isCritical(),
+                    problem.since(),
+                    problem.message()))
+            .toList());
   }
 
   /// Returns the ID under which this node writes, as 32 hexadecimal digits. It changes when the
@@ -258,27 +251,22 @@ public final class VerdigrisNode implements AutoCloseable {
   /// Returns a digest of all replicated rows and of the set of transactions that this node has
   /// applied. Nodes with equal digests have converged. It reads the whole database.
   public String digest() {
-    return gate.call(
-        (actor, _) -> {
-          var versions = new StringBuilder();
-          actor
-              .store()
-              .versionVector()
-              .forEach(
-                  (writer, applied) -> {
-                    if (applied.head().value() > 0) {
-                      versions
-                          .append(writer)
-                          .append(applied.head())
-                          .append(applied.completeVersions());
-                    }
-                  });
-          ContentDigest content = actor.store().digest();
-          actor.store().awaitRunningMerge(); // so that the tables that these rows define exist
-          return "%016x-%016x"
-              .formatted(
-                  content.rows(), SeaHash.of(versions.toString().getBytes(StandardCharsets.UTF_8)));
-        });
+    return gate.call((actor, _) -> {
+      var versions = new StringBuilder();
+      actor
+          .store()
+          .versionVector()
+          .forEach((writer, applied) -> {
+            if (applied.head().value() > 0) {
+              versions.append(writer).append(applied.head()).append(applied.completeVersions());
+            }
+          });
+      ContentDigest content = actor.store().digest();
+      actor.store().awaitRunningMerge(); // so that the tables that these rows define exist
+      return "%016x-%016x"
+          .formatted(
+              content.rows(), SeaHash.of(versions.toString().getBytes(StandardCharsets.UTF_8)));
+    });
   }
 
   /// Returns why the node has failed, for example because its database is corrupt, or empty if it

@@ -42,11 +42,10 @@ class EmbeddedCatchUpTest {
       assertThat(node.isCaughtUp()).isFalse();
       await()
           .atMost(Duration.ofMinutes(1))
-          .untilAsserted(
-              () ->
-                  assertThat(node.problems())
-                      .extracting(Problem::code)
-                      .contains("not_caught_up", "isolated"));
+          .untilAsserted(() ->
+              assertThat(node.problems())
+                  .extracting(Problem::code)
+                  .contains("not_caught_up", "isolated"));
     }
   }
 }

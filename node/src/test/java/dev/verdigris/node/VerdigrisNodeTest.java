@@ -100,13 +100,11 @@ class VerdigrisNodeTest {
   @Test
   void transactionSeesItsWritesAndReturnsGeneratedKeys() {
     long key =
-        node.transaction(
-            tx -> {
-              long id =
-                  tx.query("INSERT INTO t (v) VALUES (1) RETURNING id").getFirst().getLong("id");
-              assertThat(tx.execute("UPDATE t SET v = v + 1 WHERE id = ?", id)).isOne();
-              return id;
-            });
+        node.transaction(tx -> {
+          long id = tx.query("INSERT INTO t (v) VALUES (1) RETURNING id").getFirst().getLong("id");
+          assertThat(tx.execute("UPDATE t SET v = v + 1 WHERE id = ?", id)).isOne();
+          return id;
+        });
 
     assertThat(node.query("SELECT id, v FROM t").getFirst().values()).containsExactly(key, 2L);
   }
@@ -115,13 +113,11 @@ class VerdigrisNodeTest {
   void exceptionFromCallbackRollsBackAndIsRethrown() {
     var thrown = new IllegalStateException("abandoned");
 
-    assertThatThrownBy(
-            () ->
-                node.transaction(
-                    tx -> {
-                      tx.execute("INSERT INTO t VALUES (1, 1)");
-                      throw thrown;
-                    }))
+    assertThatThrownBy(() ->
+            node.transaction(tx -> {
+              tx.execute("INSERT INTO t VALUES (1, 1)");
+              throw thrown;
+            }))
         .isSameAs(thrown);
     assertThat(node.query("SELECT * FROM t")).isEmpty();
   }
@@ -188,16 +184,14 @@ class VerdigrisNodeTest {
         Code.TIMEOUT,
         "",
         () ->
-            node.transaction(
-                tx -> {
-                  tx.execute("INSERT INTO t VALUES (1, 1)");
-                  await()
-                      .atMost(TIMEOUT)
-                      .pollInSameThread()
-                      .untilAsserted(
-                          () -> assertFails(Code.TIMEOUT, "", () -> tx.query("SELECT 1")));
-                  return true;
-                }));
+            node.transaction(tx -> {
+              tx.execute("INSERT INTO t VALUES (1, 1)");
+              await()
+                  .atMost(TIMEOUT)
+                  .pollInSameThread()
+                  .untilAsserted(() -> assertFails(Code.TIMEOUT, "", () -> tx.query("SELECT 1")));
+              return true;
+            }));
     assertThat(node.query("SELECT * FROM t")).isEmpty();
   }
 

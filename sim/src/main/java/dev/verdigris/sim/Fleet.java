@@ -359,18 +359,16 @@ public final class Fleet {
     List<SimHost> shuffled = shuffled(random);
     List<SimHost> starved =
         shuffled.subList(0, (int) Math.round(config.faultConfig().starved() * config.nodes()));
-    starved.forEach(
-        host -> {
-          host.isStarved = true;
-          starve(host, random);
-        });
+    starved.forEach(host -> {
+      host.isStarved = true;
+      starve(host, random);
+    });
     List<SimHost> flapping =
         shuffled.subList(config.nodes() - config.faultConfig().flapping(), config.nodes());
-    flapping.forEach(
-        host -> {
-          everCrashed.set(host.index);
-          flap(host, random);
-        });
+    flapping.forEach(host -> {
+      everCrashed.set(host.index);
+      flap(host, random);
+    });
   }
 
   private List<SimHost> shuffled(RandomGenerator random) {

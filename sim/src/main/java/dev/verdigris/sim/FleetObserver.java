@@ -97,20 +97,19 @@ final class FleetObserver implements SimObserver {
 
   @Override
   public void applied(SimHost host, SortedMap<ActorId, ActorVersions> updated) {
-    updated.forEach(
-        (actor, actorVersions) -> {
-          Origin origin = origin(actor);
-          for (int i = origin.firstOpen; i < origin.messages.size(); i++) {
-            int message = origin.messages.get(i);
-            boolean finished =
-                !deliveries.isMeasured(message) || deliveries.isCommittedOnAllNodes(message);
-            if (finished && i == origin.firstOpen) {
-              origin.firstOpen++;
-            } else if (!finished && actorVersions.contains(new DbVersion(i + 1L))) {
-              deliveries.applied(message, host.index, now());
-            }
-          }
-        });
+    updated.forEach((actor, actorVersions) -> {
+      Origin origin = origin(actor);
+      for (int i = origin.firstOpen; i < origin.messages.size(); i++) {
+        int message = origin.messages.get(i);
+        boolean finished =
+            !deliveries.isMeasured(message) || deliveries.isCommittedOnAllNodes(message);
+        if (finished && i == origin.firstOpen) {
+          origin.firstOpen++;
+        } else if (!finished && actorVersions.contains(new DbVersion(i + 1L))) {
+          deliveries.applied(message, host.index, now());
+        }
+      }
+    });
   }
 
   /// Returns the number of the transaction that the chunk starts, or [#UNMEASURED] if it is not a

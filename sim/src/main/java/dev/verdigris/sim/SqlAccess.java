@@ -30,13 +30,12 @@ final class SqlAccess {
   }
 
   static void read(Replica replica, String sql, Consumer<Statement> reader) {
-    replica.transact(
-        session -> {
-          try (Statement statement = session.prepare(sql)) {
-            statement.rows().forEach(reader);
-          }
-          return true;
-        });
+    replica.transact(session -> {
+      try (Statement statement = session.prepare(sql)) {
+        statement.rows().forEach(reader);
+      }
+      return true;
+    });
   }
 
   /// Runs statements within a client's transaction.

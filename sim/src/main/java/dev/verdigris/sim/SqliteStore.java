@@ -180,11 +180,10 @@ class SqliteStore implements HostStore {
     try {
       Commit commit =
           replica()
-              .transact(
-                  session -> {
-                    SqlAccess.run(session, statements);
-                    return true;
-                  })
+              .transact(session -> {
+                SqlAccess.run(session, statements);
+                return true;
+              })
               .commit();
       syncDisk();
       return commit;

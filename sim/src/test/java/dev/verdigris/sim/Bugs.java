@@ -150,14 +150,13 @@ final class Bugs {
         public SortedMap<ActorId, ActorVersions> filterVersions(
             int host, SortedMap<ActorId, ActorVersions> versionVector) {
           var higher = new TreeMap<ActorId, ActorVersions>();
-          versionVector.forEach(
-              (actor, actorVersions) ->
-                  higher.put(
-                      actor,
-                      new ActorVersions(
-                          actorVersions.head().next(),
-                          actorVersions.gaps(),
-                          actorVersions.partials())));
+          versionVector.forEach((actor, actorVersions) ->
+              higher.put(
+                  actor,
+                  new ActorVersions(
+                      actorVersions.head().next(),
+                      actorVersions.gaps(),
+                      actorVersions.partials())));
           return higher;
         }
       };
@@ -178,12 +177,11 @@ final class Bugs {
         public SortedMap<ActorId, ActorVersions> filterVersions(
             int host, SortedMap<ActorId, ActorVersions> versionVector) {
           var complete = new TreeMap<ActorId, ActorVersions>();
-          versionVector.forEach(
-              (actor, actorVersions) ->
-                  complete.put(
-                      actor,
-                      new ActorVersions(
-                          actorVersions.head(), RangeSet.EMPTY, actorVersions.partials())));
+          versionVector.forEach((actor, actorVersions) ->
+              complete.put(
+                  actor,
+                  new ActorVersions(
+                      actorVersions.head(), RangeSet.EMPTY, actorVersions.partials())));
           return complete;
         }
       };

@@ -124,11 +124,10 @@ public final class ClusterHealth {
   public Optional<String> findDifferentRows() {
     SimHost first = cluster.livingHosts().getFirst();
     ContentDigest expected = first.store.digest();
-    return findProblem(
-        process ->
-            process.host().store.digest().rows() == expected.rows()
-                ? null
-                : "has other rows than " + first);
+    return findProblem(process ->
+        process.host().store.digest().rows() == expected.rows()
+            ? null
+            : "has other rows than " + first);
   }
 
   private Optional<String> findProblem(Function<SimProcess, @Nullable String> check) {

@@ -24,18 +24,17 @@ final class CommitLedger {
   void committed(ActorId actor, ActorVersions own, List<Changeset.Full> chunks) {
     commits++;
     expected.put(actor, own);
-    chunks.forEach(
-        chunk ->
-            model.merge(
-                new Changeset.Full(
-                    chunk.actor(),
-                    chunk.version(),
-                    chunk.changes().stream()
-                        .filter(change -> ComparedRows.isCompared(change.table()))
-                        .toList(),
-                    chunk.seqs(),
-                    chunk.lastSeq(),
-                    chunk.timestamp())));
+    chunks.forEach(chunk ->
+        model.merge(
+            new Changeset.Full(
+                chunk.actor(),
+                chunk.version(),
+                chunk.changes().stream()
+                    .filter(change -> ComparedRows.isCompared(change.table()))
+                    .toList(),
+                chunk.seqs(),
+                chunk.lastSeq(),
+                chunk.timestamp())));
   }
 
   /// Records that a second copy of an actor's database is in use.

@@ -142,14 +142,13 @@ class DeclaredKeySimulationTest {
     cluster.write(0, "CREATE TABLE part (id INT PRIMARY KEY, item INT REFERENCES item)");
     writeBoth(cluster, 0, "INSERT INTO %s (id) VALUES (-1), (-2)");
     cluster.sim.awaitConvergence();
-    cluster.inIsolation(
-        node -> {
-          switch (node) {
-            case 0 -> cluster.write(node, "INSERT INTO part VALUES (-1, -1), (-2, -2)");
-            case 1 -> writeBoth(cluster, node, "DELETE FROM %s WHERE id = -1");
-            default -> writeBoth(cluster, node, "UPDATE %s SET id = -3 WHERE id = -2");
-          }
-        });
+    cluster.inIsolation(node -> {
+      switch (node) {
+        case 0 -> cluster.write(node, "INSERT INTO part VALUES (-1, -1), (-2, -2)");
+        case 1 -> writeBoth(cluster, node, "DELETE FROM %s WHERE id = -1");
+        default -> writeBoth(cluster, node, "UPDATE %s SET id = -3 WHERE id = -2");
+      }
+    });
   }
 
   private static void check(DdlCluster cluster) {

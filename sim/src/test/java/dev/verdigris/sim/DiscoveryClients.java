@@ -132,12 +132,11 @@ final class DiscoveryClients {
 
   /// A worker repeats a transaction that fails on a full or stalled disk.
   private static CompletableFuture<?> asRequest(CompletableFuture<Boolean> transaction) {
-    return transaction.exceptionallyCompose(
-        failure ->
-            CompletableFuture.failedFuture(
-                failure instanceof StoreException || failure instanceof SqliteException
-                    ? new RegistryException(Reason.UNAVAILABLE, failure.toString())
-                    : failure));
+    return transaction.exceptionallyCompose(failure ->
+        CompletableFuture.failedFuture(
+            failure instanceof StoreException || failure instanceof SqliteException
+                ? new RegistryException(Reason.UNAVAILABLE, failure.toString())
+                : failure));
   }
 
   private void request(

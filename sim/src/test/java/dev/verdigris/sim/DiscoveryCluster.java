@@ -442,11 +442,10 @@ final class DiscoveryCluster implements SimObserver, BugInjection, AutoCloseable
     var kept = new ArrayList<HealthPacket.Delta>();
     for (HealthPacket.Delta delta : deltas) {
       var entries = new ArrayList<>(delta.entries());
-      entries.removeIf(
-          each ->
-              silentProbers.contains(delta.head().source())
-                  && each.entry() instanceof HealthEntry.Observation seen
-                  && seen.instance().equals(InstanceDirectory.HOST));
+      entries.removeIf(each ->
+          silentProbers.contains(delta.head().source())
+              && each.entry() instanceof HealthEntry.Observation seen
+              && seen.instance().equals(InstanceDirectory.HOST));
       kept.add(new HealthPacket.Delta(delta.head(), delta.after(), delta.through(), entries));
     }
     return new HealthPacket(packet.sender(), packet.to(), new HealthPacket.Updates(kept, until));

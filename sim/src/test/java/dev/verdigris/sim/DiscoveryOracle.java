@@ -650,18 +650,15 @@ final class DiscoveryOracle {
     List<String> lines =
         cluster.history.stream()
             .filter(note -> note.observer() == null || note.observer() == asker)
-            .filter(
-                note ->
-                    note.observer() == null || note.subject() == null || note.subject() == instance)
-            .filter(
-                note ->
-                    instance == null
-                        || note.subject() == null
-                        || (note.subject().host == instance.host
-                            && note.subject().id.equals(instance.id)))
-            .map(
-                note ->
-                    String.format(Locale.ROOT, "%n  %8.3f s  %s", note.nanos() / 1e9, note.text()))
+            .filter(note ->
+                note.observer() == null || note.subject() == null || note.subject() == instance)
+            .filter(note ->
+                instance == null
+                    || note.subject() == null
+                    || (note.subject().host == instance.host
+                        && note.subject().id.equals(instance.id)))
+            .map(note ->
+                String.format(Locale.ROOT, "%n  %8.3f s  %s", note.nanos() / 1e9, note.text()))
             .toList();
     return String.join("", lines.subList(Math.max(0, lines.size() - HISTORY_LINES), lines.size()));
   }

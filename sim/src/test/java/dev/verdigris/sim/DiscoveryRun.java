@@ -154,10 +154,8 @@ final class DiscoveryRun {
     for (DiscoveryInstance each : cluster.instances) {
       if ((each.isRegistered || each.isPending) && isIncluded.test(each)) {
         each.definitions()
-            .forEach(
-                one ->
-                    expected.add(
-                        each.host.name + "/" + one.service().id() + "@" + each.endpoint()));
+            .forEach(one ->
+                expected.add(each.host.name + "/" + one.service().id() + "@" + each.endpoint()));
       }
     }
     return expected;

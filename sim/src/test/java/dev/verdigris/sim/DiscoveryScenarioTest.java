@@ -702,9 +702,8 @@ class DiscoveryScenarioTest {
     while (cluster.now() < end) {
       oracle.observe(DiscoveryOracle.SAMPLE_INTERVAL);
       assertThat(hostsThatDiffer(instance, isReturned))
-          .as(
-              () ->
-                  "hosts that differ on " + instance + oracle.history(askers.getFirst(), instance))
+          .as(() ->
+              "hosts that differ on " + instance + oracle.history(askers.getFirst(), instance))
           .doesNotContainAnyElementsOf(askers);
     }
   }
@@ -753,24 +752,20 @@ class DiscoveryScenarioTest {
       oracle.observe(DiscoveryOracle.SAMPLE_INTERVAL);
     }
     assertThat(hostsThatDiffer(instance, isReturned))
-        .as(
-            () ->
-                "hosts that "
-                    + (isReturned ? "leave out " : "return ")
-                    + instance
-                    + oracle.history(hosts.getFirst(), instance))
+        .as(() ->
+            "hosts that "
+                + (isReturned ? "leave out " : "return ")
+                + instance
+                + oracle.history(hosts.getFirst(), instance))
         .isEmpty();
   }
 
   private List<DiscoveryHost> hostsThatDiffer(DiscoveryInstance instance, boolean isReturned) {
     return hosts.stream()
-        .filter(
-            host -> {
-              DiscoveryAgent agent = cluster.runningAgent(host);
-              return agent != null
-                  && agent.catalog.isReady()
-                  && agent.returns(instance) != isReturned;
-            })
+        .filter(host -> {
+          DiscoveryAgent agent = cluster.runningAgent(host);
+          return agent != null && agent.catalog.isReady() && agent.returns(instance) != isReturned;
+        })
         .toList();
   }
 }

@@ -97,10 +97,8 @@ final class DiscoveryTimeline {
       silent.update(agent == null && !hasJustReturned);
       disconnected.update(
           cluster.hosts.stream()
-              .allMatch(
-                  each ->
-                      each == host
-                          || cluster.world.network.isCutEitherWay(each.index, host.index)));
+              .allMatch(each ->
+                  each == host || cluster.world.network.isCutEitherWay(each.index, host.index)));
       fileWorking.update(host.agent == null || host.agent.canWriteRegistrations());
       serving.update(agent != null && agent.isServing());
       storeWorking.update(cluster.isStoreWorking(host));
@@ -284,10 +282,9 @@ final class DiscoveryTimeline {
       // A host from the other side of a partition may have heard from an owner more recently.
       boolean hasGainedLink =
           cluster.hosts.stream()
-              .anyMatch(
-                  each ->
-                      of(asker, each).unlinked.holds()
-                          && !network.isCutEitherWay(asker.index, each.index));
+              .anyMatch(each ->
+                  of(asker, each).unlinked.holds()
+                      && !network.isCutEitherWay(asker.index, each.index));
       for (DiscoveryHost owner : cluster.hosts) {
         PairFacts pair = of(asker, owner);
         boolean wasLinked = pair.linked.holds();

@@ -114,11 +114,10 @@ final class FaultyStore extends SqliteStore {
         Replica replica = Replica.open(ReplicaConfig.image(WITHOUT_ROWS.image()), clock)) {
       founder.setDdlMode(Ddl.CLUSTER);
       replica.setDdlMode(Ddl.CLUSTER);
-      founder.transact(
-          session -> {
-            RandomWorkload.PRECREATED_DDL.forEach(session::execute);
-            return true;
-          });
+      founder.transact(session -> {
+        RandomWorkload.PRECREATED_DDL.forEach(session::execute);
+        return true;
+      });
       var created = new ArrayList<Changeset>();
       founder.readVersion(new DbVersion(1), created::add);
       replica.apply(created);

@@ -90,21 +90,20 @@ class HealthCostTest {
     Set<String> deadNames =
         cluster.hosts.stream().limit(dead).map(host -> host.name).collect(Collectors.toSet());
     Duration untilRight =
-        runUntil(
-            () -> {
-              boolean isRight = true;
-              for (DiscoveryHost host : cluster.hosts.subList(dead, NODES)) {
-                List<Instance> answers = answersOf(host);
-                assertThat(
-                        answers.stream()
-                            .filter(each -> !deadNames.contains(each.node().name()))
-                            .count())
-                    .as("live instances that %s returns", host)
-                    .isEqualTo(NODES - dead);
-                isRight &= answers.size() == NODES - dead;
-              }
-              return isRight;
-            });
+        runUntil(() -> {
+          boolean isRight = true;
+          for (DiscoveryHost host : cluster.hosts.subList(dead, NODES)) {
+            List<Instance> answers = answersOf(host);
+            assertThat(
+                    answers.stream()
+                        .filter(each -> !deadNames.contains(each.node().name()))
+                        .count())
+                .as("live instances that %s returns", host)
+                .isEqualTo(NODES - dead);
+            isRight &= answers.size() == NODES - dead;
+          }
+          return isRight;
+        });
     cluster.world.run(Duration.ofSeconds(5));
     LongSummaryStatistics after = probes(dead);
     System.out.printf(
@@ -142,10 +141,9 @@ class HealthCostTest {
 
   private boolean isRightEverywhere(DiscoveryInstance instance) {
     return cluster.hosts.stream()
-        .allMatch(
-            host ->
-                Objects.requireNonNull(host.agent).returns(instance)
-                    == (instance.state == State.HEALTHY));
+        .allMatch(host ->
+            Objects.requireNonNull(host.agent).returns(instance)
+                == (instance.state == State.HEALTHY));
   }
 
   private static List<Instance> answersOf(DiscoveryHost host) {

@@ -87,10 +87,8 @@ class InvariantDetectionTest {
     var checker = new InvariantChecker("node 0");
     checker.input(new Input.HorizonRaised(GcHorizon.EMPTY.with(UNKNOWN, 2)));
 
-    assertThatThrownBy(
-            () ->
-                checker.restarted(
-                    Map.<ActorId, ActorVersions>of(), GcHorizon.EMPTY.with(UNKNOWN, 1)))
+    assertThatThrownBy(() ->
+            checker.restarted(Map.<ActorId, ActorVersions>of(), GcHorizon.EMPTY.with(UNKNOWN, 1)))
         .hasMessageContaining("GC horizon fell");
   }
 
@@ -110,14 +108,13 @@ class InvariantDetectionTest {
       store.transact(List.of(Workload.Sql.of("DELETE FROM service")));
       Connection database = store.replica().connection();
 
-      assertThatThrownBy(
-              () ->
-                  TombstoneCheck.around(
-                      database,
-                      () -> {
-                        database.exec("DELETE FROM service__vg_clock");
-                        return GcHorizon.EMPTY.with(UNKNOWN, 1);
-                      }))
+      assertThatThrownBy(() ->
+              TombstoneCheck.around(
+                  database,
+                  () -> {
+                    database.exec("DELETE FROM service__vg_clock");
+                    return GcHorizon.EMPTY.with(UNKNOWN, 1);
+                  }))
           .hasMessageContaining("removed beyond the horizon");
     }
   }

@@ -126,15 +126,13 @@ class NameReuseSimulationTest {
           "CREATE TABLE parent (id INTEGER PRIMARY KEY)",
           "CREATE TABLE child (id INTEGER PRIMARY KEY, parent INTEGER REFERENCES parent)");
       cluster.sim.awaitConvergence();
-      cluster.inIsolation(
-          node -> {
-            if (node == 0) {
-              cluster.write(
-                  node, "DROP TABLE parent", "CREATE TABLE parent (id INTEGER PRIMARY KEY)");
-            } else if (node == 1) {
-              cluster.write(node, "ALTER TABLE parent RENAME TO other");
-            }
-          });
+      cluster.inIsolation(node -> {
+        if (node == 0) {
+          cluster.write(node, "DROP TABLE parent", "CREATE TABLE parent (id INTEGER PRIMARY KEY)");
+        } else if (node == 1) {
+          cluster.write(node, "ALTER TABLE parent RENAME TO other");
+        }
+      });
       cluster.sim.awaitConvergence();
       cluster.assertSameOnAllNodes("SELECT \"table\" FROM pragma_foreign_key_list('child')");
     }

@@ -73,12 +73,11 @@ class PlaceholderSimulationTest {
   void rowIsHiddenWhileAllItsPlaceholdersAreTaken() {
     try (var cluster = new DdlCluster(1)) {
       createTables(cluster);
-      cluster.inIsolation(
-          node -> {
-            insert(cluster, node, "plain", rowId(0, node), List.of("0"));
-            int rival = rowId(0, (node + 1) % NODES);
-            insert(cluster, node, "plain", -1_000 * rival, requireNonNull(PLACEHOLDERS.get(rival)));
-          });
+      cluster.inIsolation(node -> {
+        insert(cluster, node, "plain", rowId(0, node), List.of("0"));
+        int rival = rowId(0, (node + 1) % NODES);
+        insert(cluster, node, "plain", -1_000 * rival, requireNonNull(PLACEHOLDERS.get(rival)));
+      });
       cluster.sim.awaitConvergence();
       check(cluster);
       assertThat(cluster.column(0, "SELECT id FROM plain WHERE id > 0")).hasSize(1);
@@ -94,16 +93,15 @@ class PlaceholderSimulationTest {
       createTables(cluster);
       for (int round = 0; round < 2; round++) {
         int current = round;
-        cluster.inIsolation(
-            node -> {
-              for (String table : List.of("plain", "computed", "bounded")) {
-                if (node < 2) {
-                  insert(cluster, node, table, rowId(current, node), List.of("" + current));
-                } else {
-                  insert(cluster, node, table, -2, List.of(first(current, 0), first(current, 1)));
-                }
-              }
-            });
+        cluster.inIsolation(node -> {
+          for (String table : List.of("plain", "computed", "bounded")) {
+            if (node < 2) {
+              insert(cluster, node, table, rowId(current, node), List.of("" + current));
+            } else {
+              insert(cluster, node, table, -2, List.of(first(current, 0), first(current, 1)));
+            }
+          }
+        });
         cluster.sim.awaitConvergence();
         cluster.write(
             2,

@@ -235,12 +235,11 @@ final class ProtocolFleet implements FaultFleet, InstanceDirectory {
     }
 
     void start() {
-      run(
-          () -> {
-            swim.start(host.stored, schedule.now(), this::perform);
-            health.announcePresence(false, schedule.now());
-            hosts.forEach(each -> health.onCatalogChanged(each.actor, schedule.now()));
-          });
+      run(() -> {
+        swim.start(host.stored, schedule.now(), this::perform);
+        health.announcePresence(false, schedule.now());
+        hosts.forEach(each -> health.onCatalogChanged(each.actor, schedule.now()));
+      });
       after(
           Duration.ofMillis(500),
           () ->

@@ -19,12 +19,11 @@ enum ReplicationRule {
   GENERATED_KEYS_ARE_UNIQUE_ACROSS_NODES(
       "lost members",
       () ->
-          rewritingSql(
-              sql ->
-                  sql.replace(
-                      "member (entry, email, login) VALUES (",
-                      "member (id, entry, email, login) VALUES ("
-                          + "(SELECT ifnull(max(id), 0) + 1 FROM member), "))),
+          rewritingSql(sql ->
+              sql.replace(
+                  "member (entry, email, login) VALUES (",
+                  "member (id, entry, email, login) VALUES ("
+                      + "(SELECT ifnull(max(id), 0) + 1 FROM member), "))),
 
   EARLIEST_WRITE_WINS_UNIQUE_VALUE("verdigris_conflicts", () -> Bugs.TIMESTAMPS_DISCARDED),
 
@@ -36,17 +35,15 @@ enum ReplicationRule {
               sql -> sql.replace("TEXT UNIQUE, login", "TEXT UNIQUE ON CONFLICT IGNORE, login"))),
 
   /// Without this rule, a node mistakes a row's placeholder for the value that was written.
-  LOSING_ROW_KEEPS_ITS_WRITTEN_VALUE(
-      changes ->
-          changes.stream()
-              .map(
-                  change ->
-                      change.table().equals("member")
-                              && change.column().equals("email")
-                              && change.key().hashCode() % 2 == 0
-                          ? with(change, SqlValue.NULL)
-                          : change)
-              .toList()),
+  LOSING_ROW_KEEPS_ITS_WRITTEN_VALUE(changes ->
+      changes.stream()
+          .map(change ->
+              change.table().equals("member")
+                      && change.column().equals("email")
+                      && change.key().hashCode() % 2 == 0
+                  ? with(change, SqlValue.NULL)
+                  : change)
+          .toList()),
 
   /// Without this rule, child rows remain on a node that deleted their parent concurrently.
   ON_DELETE_ACTIONS_APPLY_TO_ORPHANS(
@@ -55,31 +52,28 @@ enum ReplicationRule {
   TABLE_DEFINITIONS_REPLICATE(without(ReplicationRule::isOfSchema)),
 
   /// Without this rule, each node keeps its own definition.
-  CONFLICTING_DEFINITIONS_CONVERGE(
-      changes ->
-          changes.stream()
-              .map(
-                  change ->
-                      isOfSchema(change) && !change.isRow()
-                          ? new Change(
-                              change.table(),
-                              change.key(),
-                              change.column(),
-                              change.value(),
-                              1,
-                              change.causalLength(),
-                              change.seq())
-                          : change)
-              .toList()),
+  CONFLICTING_DEFINITIONS_CONVERGE(changes ->
+      changes.stream()
+          .map(change ->
+              isOfSchema(change) && !change.isRow()
+                  ? new Change(
+                      change.table(),
+                      change.key(),
+                      change.column(),
+                      change.value(),
+                      1,
+                      change.causalLength(),
+                      change.seq())
+                  : change)
+          .toList()),
 
   /// Without this rule, a table survives on nodes that receive the drop late or the definition
   /// again.
   DROPPED_TABLE_STAYS_DROPPED(
-      without(
-          change ->
-              isOfSchema(change)
-                  && change.column().equals("definition")
-                  && change.value().equals(SqlValue.NULL))),
+      without(change ->
+          isOfSchema(change)
+              && change.column().equals("definition")
+              && change.value().equals(SqlValue.NULL))),
 
   /// Without this rule, the rows of a dropped table keep their space on some nodes.
   THE_ROWS_OF_A_DROPPED_TABLE_ARE_DELETED(
@@ -89,19 +83,17 @@ enum ReplicationRule {
   LATE_WRITES_FOLLOW_RENAME(
       "writes lost in a rename",
       () ->
-          rewritingSql(
-              sql ->
-                  sql.replaceAll(
-                      "(ALTER TABLE (ledger\\w+)) RENAME (note\\w+) TO (note\\w+)",
-                      "$1 ADD $4 TEXT; UPDATE $2 SET $4 = $3; $1 DROP $3"))),
+          rewritingSql(sql ->
+              sql.replaceAll(
+                  "(ALTER TABLE (ledger\\w+)) RENAME (note\\w+) TO (note\\w+)",
+                  "$1 ADD $4 TEXT; UPDATE $2 SET $4 = $3; $1 DROP $3"))),
   /// Without this rule, a column that is dropped and added again is the same column.
   RECREATED_COLUMN_STARTS_EMPTY(
       "dropped values that reappeared",
       () ->
-          rewritingSql(
-              sql ->
-                  sql.replace("ALTER TABLE sketch DROP era", "SELECT 1")
-                      .replace("ADD era INTEGER DEFAULT", "ALTER era SET DEFAULT"))),
+          rewritingSql(sql ->
+              sql.replace("ALTER TABLE sketch DROP era", "SELECT 1")
+                  .replace("ADD era INTEGER DEFAULT", "ALTER era SET DEFAULT"))),
   /// Without this rule, rows that arrive before their table are lost.
   ROWS_ARRIVING_BEFORE_TABLE_ARE_KEPT(
       "as absent instead", ReplicationRule::dropRowsOfUnknownTables);
@@ -133,10 +125,9 @@ enum ReplicationRule {
       @Override
       public List<Workload.Sql> filterStatements(int host, List<Workload.Sql> statements) {
         return statements.stream()
-            .flatMap(
-                sql ->
-                    Stream.of(rewrite.apply(sql.text()).split("; "))
-                        .map(text -> new Workload.Sql(text, sql.values())))
+            .flatMap(sql ->
+                Stream.of(rewrite.apply(sql.text()).split("; "))
+                    .map(text -> new Workload.Sql(text, sql.values())))
             .toList();
       }
     };
@@ -150,17 +141,16 @@ enum ReplicationRule {
         return host != 1
             ? batch
             : batch.stream()
-                .<Changeset>map(
-                    changeset ->
-                        changeset instanceof Changeset.Full full
-                            ? new Changeset.Full(
-                                full.actor(),
-                                full.version(),
-                                merged.apply(full.changes()),
-                                full.seqs(),
-                                full.lastSeq(),
-                                full.timestamp())
-                            : changeset)
+                .<Changeset>map(changeset ->
+                    changeset instanceof Changeset.Full full
+                        ? new Changeset.Full(
+                            full.actor(),
+                            full.version(),
+                            merged.apply(full.changes()),
+                            full.seqs(),
+                            full.lastSeq(),
+                            full.timestamp())
+                        : changeset)
                 .toList();
       }
     };
@@ -188,24 +178,21 @@ enum ReplicationRule {
   /// Makes one node drop the rows of tables whose definition it has not received.
   private static BugInjection dropRowsOfUnknownTables() {
     var known = new TreeSet<String>();
-    return merging(
-        changes -> {
-          changes.stream()
-              .filter(ReplicationRule::isOfSchema)
-              .forEach(
-                  change -> {
-                    try {
-                      known.add(change.key().unpack().getFirst().toString());
-                    } catch (MalformedMessageException e) {
-                      throw new IllegalStateException(e);
-                    }
-                  });
-          return changes.stream()
-              .filter(
-                  change ->
-                      !change.table().equals("journal")
-                          || known.stream().anyMatch(table -> table.contains("journal")))
-              .toList();
-        });
+    return merging(changes -> {
+      changes.stream()
+          .filter(ReplicationRule::isOfSchema)
+          .forEach(change -> {
+            try {
+              known.add(change.key().unpack().getFirst().toString());
+            } catch (MalformedMessageException e) {
+              throw new IllegalStateException(e);
+            }
+          });
+      return changes.stream()
+          .filter(change ->
+              !change.table().equals("journal")
+                  || known.stream().anyMatch(table -> table.contains("journal")))
+          .toList();
+    });
   }
 }

@@ -141,11 +141,10 @@ class StrictSchemaSimulationTest {
     String table = "CREATE TABLE account (id INTEGER PRIMARY KEY%s)";
     String column = ", secret TEXT NOT NULL DEFAULT (hex(randomblob(16)))";
     try (var cluster = new DdlCluster(1)) {
-      cluster.inIsolation(
-          node -> {
-            cluster.sim.loadSchemaFiles(node, table.formatted(""));
-            cluster.write(node, "INSERT INTO account VALUES (" + node + ")");
-          });
+      cluster.inIsolation(node -> {
+        cluster.sim.loadSchemaFiles(node, table.formatted(""));
+        cluster.write(node, "INSERT INTO account VALUES (" + node + ")");
+      });
       cluster.sim.awaitConvergence();
       cluster.inIsolation(node -> cluster.sim.loadSchemaFiles(node, table.formatted(column)));
       cluster.sim.awaitConvergence();

@@ -44,11 +44,10 @@ final class ConcurrentClients implements AutoCloseable {
     for (int i = 0; i < sessions.size(); i++) {
       int caller = i;
       calls.add(
-          threads.submit(
-              () -> {
-                call.run(sessions.get(caller), caller);
-                return null;
-              }));
+          threads.submit(() -> {
+            call.run(sessions.get(caller), caller);
+            return null;
+          }));
     }
     for (Future<?> done : calls) {
       try {

@@ -73,13 +73,12 @@ record EventLatency(int perSecond, Duration duration) implements ComparisonBench
       try (var clients = new ConcurrentClients(cluster, CALLERS, group, rows)) {
         double before = ResourceUsage.cpuSeconds(cluster.nodes());
         long begin = System.nanoTime();
-        clients.run(
-            (session, caller) -> {
-              for (int row = caller; row < rows; row += CALLERS) {
-                started[row] = await(begin + TimeUnit.SECONDS.toNanos(row) / perSecond);
-                session.write(group, row);
-              }
-            });
+        clients.run((session, caller) -> {
+          for (int row = caller; row < rows; row += CALLERS) {
+            started[row] = await(begin + TimeUnit.SECONDS.toNanos(row) / perSecond);
+            session.write(group, row);
+          }
+        });
         if (!left.await(EVENT_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
           throw new IllegalStateException(
               left.getCount()

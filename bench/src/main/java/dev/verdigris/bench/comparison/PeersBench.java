@@ -69,12 +69,11 @@ public final class PeersBench {
       List<ResultRow> lines = bench.run(settings.benchmarks());
       List<PeersReport.Peer> peers =
           contenders.stream()
-              .map(
-                  contender ->
-                      new PeersReport.Peer(
-                          contender.name(),
-                          contender.cluster().version(),
-                          contender.cluster().writeGuarantee()))
+              .map(contender ->
+                  new PeersReport.Peer(
+                      contender.name(),
+                      contender.cluster().version(),
+                      contender.cluster().writeGuarantee()))
               .toList();
 
       notices.addAll(bench.failures);

@@ -59,25 +59,23 @@ public final class PeersReport implements Report {
                 machine.java(),
                 settings.scale(),
                 settings.rounds()));
-    peers.forEach(
-        peer ->
-            text.append(peer.name())
-                .append(' ')
-                .append(peer.version())
-                .append(": ")
-                .append(peer.writeGuarantee())
-                .append(".\n"));
+    peers.forEach(peer ->
+        text.append(peer.name())
+            .append(' ')
+            .append(peer.version())
+            .append(": ")
+            .append(peer.writeGuarantee())
+            .append(".\n"));
     notices.forEach(sentence -> text.append(sentence).append('\n'));
     text.append(
             "(x): performance of Verdigris relative to the product; above 1, Verdigris is"
                 + " better.\n\n")
         .append("%-60s %-4s".formatted("", ""));
-    peers.forEach(
-        peer ->
-            text.append(
-                peer == peers.getFirst()
-                    ? "%12s".formatted(peer.name())
-                    : " %17s".formatted(peer.name())));
+    peers.forEach(peer ->
+        text.append(
+            peer == peers.getFirst()
+                ? "%12s".formatted(peer.name())
+                : " %17s".formatted(peer.name())));
     text.append("  rank\n");
     lines.forEach(line -> text.append(row(line)).append('\n'));
     return text.toString();
@@ -86,16 +84,15 @@ public final class PeersReport implements Report {
   /// Compares Verdigris with one product, than which it should be no worse.
   public List<Row> rowsAgainst(String product) {
     return lines.stream()
-        .map(
-            line ->
-                new Row(
-                    line.metric().name() + ", " + line.metric().unit(),
-                    line.rounds(peers.getFirst().name()),
-                    line.rounds(product),
-                    switch (line.metric().preference()) {
-                      case HIGHER -> Row.Target.NO_LOWER;
-                      case LOWER -> Row.Target.NO_HIGHER;
-                    }))
+        .map(line ->
+            new Row(
+                line.metric().name() + ", " + line.metric().unit(),
+                line.rounds(peers.getFirst().name()),
+                line.rounds(product),
+                switch (line.metric().preference()) {
+                  case HIGHER -> Row.Target.NO_LOWER;
+                  case LOWER -> Row.Target.NO_HIGHER;
+                }))
         .toList();
   }
 

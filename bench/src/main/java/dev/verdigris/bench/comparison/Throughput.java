@@ -37,18 +37,16 @@ record Throughput(String name, String description, Kind kind, int callers, Durat
       var next = new AtomicInteger(existing);
       long begin = System.nanoTime();
       long length = duration.toNanos();
-      clients.run(
-          (session, _) -> {
-            while (System.nanoTime() - begin < length) {
-              switch (kind) {
-                case WRITE -> session.write(group, next.getAndIncrement());
-                case TRANSACT ->
-                    session.transact(
-                        group, next.getAndAdd(ROWS_PER_TRANSACTION), ROWS_PER_TRANSACTION);
-                case READ -> session.read(group, next.getAndIncrement() % existing);
-              }
-            }
-          });
+      clients.run((session, _) -> {
+        while (System.nanoTime() - begin < length) {
+          switch (kind) {
+            case WRITE -> session.write(group, next.getAndIncrement());
+            case TRANSACT ->
+                session.transact(group, next.getAndAdd(ROWS_PER_TRANSACTION), ROWS_PER_TRANSACTION);
+            case READ -> session.read(group, next.getAndIncrement() % existing);
+          }
+        }
+      });
       double seconds = (System.nanoTime() - begin) / 1e9;
       int done = next.get() - existing;
       return new double[] {(kind == Kind.TRANSACT ? done / ROWS_PER_TRANSACTION : done) / seconds};

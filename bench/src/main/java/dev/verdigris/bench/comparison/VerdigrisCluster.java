@@ -154,17 +154,16 @@ final class VerdigrisCluster implements Deployment {
     var started = new CountDownLatch(1);
     thread
         .name(WATCH_THREAD)
-        .start(
-            () -> {
-              for (LiveEvent event : rows) {
-                if (event instanceof LiveEvent.Complete) {
-                  started.countDown();
-                } else if (event instanceof LiveEvent.Change change
-                    && change.values().getFirst() instanceof Long key) {
-                  onRow.accept(key.intValue());
-                }
-              }
-            });
+        .start(() -> {
+          for (LiveEvent event : rows) {
+            if (event instanceof LiveEvent.Complete) {
+              started.countDown();
+            } else if (event instanceof LiveEvent.Change change
+                && change.values().getFirst() instanceof Long key) {
+              onRow.accept(key.intValue());
+            }
+          }
+        });
     if (!started.await(START_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
       throw nodes.get(1).process().failed("did not confirm the subscription");
     }

@@ -189,44 +189,41 @@ final class Crowd implements AutoCloseable {
 
   /// Has one member gossip the whole member list to the agent, if that has sent a packet yet.
   void introduceAll() {
-    loop.execute(
-        () -> {
-          Identity to = agent;
-          if (to == null) {
-            return;
-          }
-          Duration delay = Duration.ZERO;
-          for (List<MemberUpdate> part :
-              updates.stream().gather(Gatherers.windowFixed(UPDATES_PER_PACKET)).toList()) {
-            loop.schedule.after(delay, () -> members.getFirst().introduceTo(to, part));
-            delay = delay.plus(INTRODUCTION_INTERVAL);
-          }
-        });
+    loop.execute(() -> {
+      Identity to = agent;
+      if (to == null) {
+        return;
+      }
+      Duration delay = Duration.ZERO;
+      for (List<MemberUpdate> part :
+          updates.stream().gather(Gatherers.windowFixed(UPDATES_PER_PACKET)).toList()) {
+        loop.schedule.after(delay, () -> members.getFirst().introduceTo(to, part));
+        delay = delay.plus(INTRODUCTION_INTERVAL);
+      }
+    });
   }
 
   /// Starts the periodic digests of the members that relay health announcements to the agent.
   void startRelays() {
-    loop.execute(
-        () -> {
-          ActorId target = Objects.requireNonNull(agent).actor();
-          members.forEach(member -> member.health.keepRunningIfRelayingTo(target));
-        });
+    loop.execute(() -> {
+      ActorId target = Objects.requireNonNull(agent).actor();
+      members.forEach(member -> member.health.keepRunningIfRelayingTo(target));
+    });
   }
 
   /// Makes random members make the changes of a load, from now on for `duration`.
   void startLoad(Load load, Duration duration) {
-    loop.execute(
-        () -> {
-          repeat(load.registrations(), duration, member -> member.register(++writes));
-          repeat(load.rows(), duration, member -> member.write(Rows.insert(++writes)));
-          repeat(
-              load.statusChanges(),
-              duration,
-              member -> {
-                statusChanges++;
-                member.toggleStatus();
-              });
-        });
+    loop.execute(() -> {
+      repeat(load.registrations(), duration, member -> member.register(++writes));
+      repeat(load.rows(), duration, member -> member.write(Rows.insert(++writes)));
+      repeat(
+          load.statusChanges(),
+          duration,
+          member -> {
+            statusChanges++;
+            member.toggleStatus();
+          });
+    });
   }
 
   private void repeat(int perSecond, Duration duration, Consumer<Member> action) {
@@ -238,16 +235,15 @@ final class Crowd implements AutoCloseable {
   }
 
   Written written() {
-    return loop.call(
-        () ->
-            new Written(
-                writes,
-                statusChanges,
-                pushedToAgent.size(),
-                members.stream()
-                    .filter(Member::isFailing)
-                    .map(member -> member.name)
-                    .collect(Collectors.toSet())));
+    return loop.call(() ->
+        new Written(
+            writes,
+            statusChanges,
+            pushedToAgent.size(),
+            members.stream()
+                .filter(Member::isFailing)
+                .map(member -> member.name)
+                .collect(Collectors.toSet())));
   }
 
   @Override

@@ -314,19 +314,17 @@ final class Member {
     var stream =
         new SyncStream(
             message ->
-                crowd.loop.execute(
-                    () -> {
-                      if (agentSessions.containsKey(id)) {
-                        handle(new Input.SyncReceived(id, message));
-                      }
-                    }),
+                crowd.loop.execute(() -> {
+                  if (agentSessions.containsKey(id)) {
+                    handle(new Input.SyncReceived(id, message));
+                  }
+                }),
             end ->
-                crowd.loop.execute(
-                    () -> {
-                      if (agentSessions.remove(id) != null) {
-                        handle(new Input.SyncClosed(id, end));
-                      }
-                    }));
+                crowd.loop.execute(() -> {
+                  if (agentSessions.remove(id) != null) {
+                    handle(new Input.SyncClosed(id, end));
+                  }
+                }));
     agentSessions.put(id, stream);
     return stream;
   }

@@ -55,13 +55,12 @@ final class PacedLoop implements AutoCloseable {
 
   /// Returns the lag since the last call.
   Lag takeLag() {
-    return call(
-        () -> {
-          var lag = new Lag(Duration.ofNanos(lostNanos), Duration.ofNanos(pauseNanosMax));
-          lostNanos = 0;
-          pauseNanosMax = 0;
-          return lag;
-        });
+    return call(() -> {
+      var lag = new Lag(Duration.ofNanos(lostNanos), Duration.ofNanos(pauseNanosMax));
+      lostNanos = 0;
+      pauseNanosMax = 0;
+      return lag;
+    });
   }
 
   private void run() {

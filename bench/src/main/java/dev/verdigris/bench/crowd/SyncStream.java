@@ -50,14 +50,13 @@ final class SyncStream {
 
   /// Opens a stream to the agent, and runs the session on a virtual thread.
   void open(AgentLink link) {
-    Thread.startVirtualThread(
-        () -> {
-          try (BiStream stream = link.open()) {
-            run(stream);
-          } catch (IOException | InterruptedException _) {
-            onEnd.accept(SyncEnd.BROKEN);
-          }
-        });
+    Thread.startVirtualThread(() -> {
+      try (BiStream stream = link.open()) {
+        run(stream);
+      } catch (IOException | InterruptedException _) {
+        onEnd.accept(SyncEnd.BROKEN);
+      }
+    });
   }
 
   /// Returns when the session has ended.

@@ -48,9 +48,8 @@ public record ReadYourWritesBench(int writes, int restarts, Link network) {
     @Override
     public String table() {
       var text = new StringBuilder(header.machine().summary() + "\n" + description + "\n");
-      figures.forEach(
-          (name, value) ->
-              text.append("  %-40s %10s%n".formatted(name, Rounds.format(value.doubleValue()))));
+      figures.forEach((name, value) ->
+          text.append("  %-40s %10s%n".formatted(name, Rounds.format(value.doubleValue()))));
       return text.toString();
     }
 

@@ -25,17 +25,15 @@ public record PostgresBinaries(Path directory) {
   public static PostgresBinaries find() {
     Stream<Path> path = Stream.of(System.getenv("PATH").split(File.pathSeparator)).map(Path::of);
     return Stream.concat(path, versions())
-        .filter(
-            directory ->
-                Files.isExecutable(directory.resolve("initdb"))
-                    && Files.isExecutable(directory.resolve("pgbench")))
+        .filter(directory ->
+            Files.isExecutable(directory.resolve("initdb"))
+                && Files.isExecutable(directory.resolve("pgbench")))
         .findFirst()
         .map(PostgresBinaries::new)
-        .orElseThrow(
-            () ->
-                new IllegalStateException(
-                    "initdb and pgbench were not found; install any version of PostgreSQL (apt"
-                        + " install postgresql) or add its bin directory to PATH"));
+        .orElseThrow(() ->
+            new IllegalStateException(
+                "initdb and pgbench were not found; install any version of PostgreSQL (apt"
+                    + " install postgresql) or add its bin directory to PATH"));
   }
 
   private static Stream<Path> versions() {

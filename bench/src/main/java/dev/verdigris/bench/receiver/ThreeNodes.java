@@ -133,11 +133,10 @@ final class ThreeNodes implements Testbed {
       for (Client client : clients) {
         long count = (total + runs.size()) / CLIENTS;
         runs.add(
-            threads.submit(
-                () -> {
-                  client.run(load, count, duration);
-                  return null;
-                }));
+            threads.submit(() -> {
+              client.run(load, count, duration);
+              return null;
+            }));
       }
       Thread.sleep(duration);
       for (Future<?> run : runs) {

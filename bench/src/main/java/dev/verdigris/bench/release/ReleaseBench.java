@@ -67,11 +67,10 @@ public record ReleaseBench(Path baseline, int rounds, Path programs, Consumer<St
     return PeersBench.run(settings, List.of(new VerdigrisProduct(BASELINE, baseline)), progress)
         .rowsAgainst(BASELINE)
         .stream()
-        .map(
-            row ->
-                row.name().endsWith("500 writes/s, ms")
-                    ? new Row(row.name(), row.values(), row.baseline(), BATCHED_LATENCY_MILLIS)
-                    : row)
+        .map(row ->
+            row.name().endsWith("500 writes/s, ms")
+                ? new Row(row.name(), row.values(), row.baseline(), BATCHED_LATENCY_MILLIS)
+                : row)
         .toList();
   }
 

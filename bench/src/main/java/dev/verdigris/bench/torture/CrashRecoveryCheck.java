@@ -87,17 +87,16 @@ final class CrashRecoveryCheck {
     }
     acknowledged
         .merged()
-        .forEach(
-            (round, versions) -> {
-              RangeSet applied =
-                  versionsByActor
-                      .getOrDefault(TortureSchema.peer(round), ActorVersions.EMPTY)
-                      .completeVersions();
-              RangeSet missing = versions.minus(applied);
-              if (!missing.isEmpty()) {
-                violations.add("merged versions are missing from round " + round + ": " + missing);
-              }
-            });
+        .forEach((round, versions) -> {
+          RangeSet applied =
+              versionsByActor
+                  .getOrDefault(TortureSchema.peer(round), ActorVersions.EMPTY)
+                  .completeVersions();
+          RangeSet missing = versions.minus(applied);
+          if (!missing.isEmpty()) {
+            violations.add("merged versions are missing from round " + round + ": " + missing);
+          }
+        });
   }
 
   /// Checks that every acknowledged transaction is present and that every present transaction is
@@ -143,16 +142,15 @@ final class CrashRecoveryCheck {
         });
     acknowledged
         .merged()
-        .forEach(
-            (round, versions) -> {
-              for (RangeSet.Range range : versions.ranges()) {
-                for (long version = range.first(); version <= range.last(); version++) {
-                  if (!seen.contains(TortureSchema.remoteId(round, version))) {
-                    violations.add("applied version has no rows: " + round + "-" + version);
-                  }
-                }
+        .forEach((round, versions) -> {
+          for (RangeSet.Range range : versions.ranges()) {
+            for (long version = range.first(); version <= range.last(); version++) {
+              if (!seen.contains(TortureSchema.remoteId(round, version))) {
+                violations.add("applied version has no rows: " + round + "-" + version);
               }
-            });
+            }
+          }
+        });
   }
 
   private void checkColumns(Connection connection) {
@@ -187,15 +185,14 @@ final class CrashRecoveryCheck {
       newReplica.applySchema(TortureSchema.schema(TortureSchema.HOT_COLUMNS_MAX));
       replica
           .versionVector()
-          .forEach(
-              (actor, actorVersions) -> {
-                var changesets = new ArrayList<Changeset>();
-                replica.read(
-                    new Need.Whole(
-                        actor, new VersionRange(DbVersion.ZERO.next(), actorVersions.head())),
-                    changesets::add);
-                newReplica.apply(changesets);
-              });
+          .forEach((actor, actorVersions) -> {
+            var changesets = new ArrayList<Changeset>();
+            replica.read(
+                new Need.Whole(
+                    actor, new VersionRange(DbVersion.ZERO.next(), actorVersions.head())),
+                changesets::add);
+            newReplica.apply(changesets);
+          });
       replica.applySchema(TortureSchema.schema(TortureSchema.HOT_COLUMNS_MAX));
       if (!newReplica.digest().equals(replica.digest())) {
         violations.add(

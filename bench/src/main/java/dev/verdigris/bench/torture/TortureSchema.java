@@ -70,10 +70,9 @@ final class TortureSchema {
   }
 
   static HybridClock clock() {
-    return new HybridClock(
-        () -> {
-          Instant now = Instant.now();
-          return now.getEpochSecond() * 1_000_000_000L + now.getNano();
-        });
+    return new HybridClock(() -> {
+      Instant now = Instant.now();
+      return now.getEpochSecond() * 1_000_000_000L + now.getNano();
+    });
   }
 }

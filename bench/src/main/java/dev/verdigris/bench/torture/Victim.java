@@ -173,18 +173,17 @@ public final class Victim {
   private static void write(Replica source, String id, Random random) {
     // large values split the version into several chunks
     int filling = random.nextInt(8) == 0 ? 4_000 : 20;
-    source.transact(
-        session ->
-            session.execute(
-                "WITH c(n) AS (SELECT 1 UNION ALL "
-                    + "SELECT n + 1 FROM c WHERE n < "
-                    + TortureSchema.REMOTE_ROWS
-                    + ") INSERT INTO remote "
-                    + "SELECT '"
-                    + id
-                    + "', n, hex(zeroblob("
-                    + filling
-                    + ")) FROM c"));
+    source.transact(session ->
+        session.execute(
+            "WITH c(n) AS (SELECT 1 UNION ALL "
+                + "SELECT n + 1 FROM c WHERE n < "
+                + TortureSchema.REMOTE_ROWS
+                + ") INSERT INTO remote "
+                + "SELECT '"
+                + id
+                + "', n, hex(zeroblob("
+                + filling
+                + ")) FROM c"));
   }
 
   private void apply(List<Changeset> batch) {
@@ -195,14 +194,12 @@ public final class Victim {
           if (result != null) {
             result
                 .updatedVersions()
-                .forEach(
-                    (_, actorVersions) ->
-                        actorVersions
-                            .completeVersions()
-                            .ranges()
-                            .forEach(
-                                range ->
-                                    report("merged", " " + range.first() + " " + range.last())));
+                .forEach((_, actorVersions) ->
+                    actorVersions
+                        .completeVersions()
+                        .ranges()
+                        .forEach(
+                            range -> report("merged", " " + range.first() + " " + range.last())));
           }
           done.countDown();
         });

@@ -34,21 +34,19 @@ public final class BridgeCommand extends CommandGroup {
     printRows(
         List.of("region", "status", "rtt_ms"),
         gateway.regions().stream()
-            .map(
-                each ->
-                    Arrays.<@Nullable Object>asList(each.name(), each.status(), each.rttMillis())));
+            .map(each ->
+                Arrays.<@Nullable Object>asList(each.name(), each.status(), each.rttMillis())));
     printRows(
         List.of("name", "direction", "status", "rows", "held", "reason"),
         gateway.bridges().stream()
-            .map(
-                each ->
-                    Arrays.<@Nullable Object>asList(
-                        each.name(),
-                        each.direction(),
-                        each.status(),
-                        each.rows(),
-                        each.held(),
-                        each.reason())));
+            .map(each ->
+                Arrays.<@Nullable Object>asList(
+                    each.name(),
+                    each.direction(),
+                    each.status(),
+                    each.rows(),
+                    each.held(),
+                    each.reason())));
   }
 
   @Command(name = "held", description = "List the changes that a bridge holds back.")

@@ -41,13 +41,12 @@ public final class ClusterCommand extends CommandGroup {
           List.of("name", "release", "address", "actor"),
           members.stream()
               .sorted(Comparator.comparing(each -> orEmpty(each.name())))
-              .map(
-                  each ->
-                      Arrays.<@Nullable Object>asList(
-                          orEmpty(each.name()),
-                          orEmpty(each.release()),
-                          each.state().address(),
-                          each.id())));
+              .map(each ->
+                  Arrays.<@Nullable Object>asList(
+                      orEmpty(each.name()),
+                      orEmpty(each.release()),
+                      each.state().address(),
+                      each.id())));
       hasMembers = !members.isEmpty();
     } else {
       hasMembers = send(BasicCommand.MEMBERS);

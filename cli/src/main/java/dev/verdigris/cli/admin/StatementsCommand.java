@@ -39,17 +39,16 @@ public final class StatementsCommand extends CommandGroup {
       printRows(
           COLUMNS,
           statements.stream()
-              .map(
-                  each ->
-                      Arrays.<@Nullable Object>asList(
-                          each.id(),
-                          each.state(),
-                          each.source(),
-                          each.user(),
-                          each.client(),
-                          each.elapsedMillis(),
-                          each.memoryBytes(),
-                          each.sql())));
+              .map(each ->
+                  Arrays.<@Nullable Object>asList(
+                      each.id(),
+                      each.state(),
+                      each.source(),
+                      each.user(),
+                      each.client(),
+                      each.elapsedMillis(),
+                      each.memoryBytes(),
+                      each.sql())));
     }
   }
 

@@ -38,9 +38,8 @@ final class VerifyText {
     lines.addAll(peerLines(peers));
     report
         .unreadableTables()
-        .forEach(
-            (table, error) ->
-                lines.add("table " + table + ": cannot be read on this node: " + error));
+        .forEach((table, error) ->
+            lines.add("table " + table + ": cannot be read on this node: " + error));
     differences.forEach(difference -> lines.add(difference(difference, report)));
     long unlisted = report.repaired() + report.unrepaired() - differences.size();
     if (unlisted > 0) {
@@ -83,14 +82,13 @@ final class VerifyText {
         lines.add(peer(peer));
       }
     }
-    counts.forEach(
-        (status, total) -> {
-          if (total > LISTED_PEERS_MAX) {
-            lines.add(
-                "... and %s (%s); --json lists all"
-                    .formatted(count(total - LISTED_PEERS_MAX, "more peer"), status));
-          }
-        });
+    counts.forEach((status, total) -> {
+      if (total > LISTED_PEERS_MAX) {
+        lines.add(
+            "... and %s (%s); --json lists all"
+                .formatted(count(total - LISTED_PEERS_MAX, "more peer"), status));
+      }
+    });
     return lines;
   }
 

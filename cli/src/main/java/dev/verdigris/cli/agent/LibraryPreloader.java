@@ -23,20 +23,19 @@ public record LibraryPreloader(Thread thread, CountDownLatch loggingReady) {
         Thread.ofPlatform()
             .name("library-preload")
             .daemon()
-            .start(
-                () -> {
-                  try {
-                    SqliteLibrary.prepare();
-                    loggingReady.await();
-                    UnpackDirectory.find(List.of(UnpackDirectory.temporary()));
-                    SqliteLibrary.load();
-                    var _ = QuicTransport.isAvailable();
-                  } catch (IOException | SqliteUnavailableException _) {
-                    // The node reports the error if loading fails again when it opens the database.
-                  } catch (InterruptedException _) {
-                    Thread.currentThread().interrupt();
-                  }
-                }),
+            .start(() -> {
+              try {
+                SqliteLibrary.prepare();
+                loggingReady.await();
+                UnpackDirectory.find(List.of(UnpackDirectory.temporary()));
+                SqliteLibrary.load();
+                var _ = QuicTransport.isAvailable();
+              } catch (IOException | SqliteUnavailableException _) {
+                // The node reports the error if loading fails again when it opens the database.
+              } catch (InterruptedException _) {
+                Thread.currentThread().interrupt();
+              }
+            }),
         loggingReady);
   }
 

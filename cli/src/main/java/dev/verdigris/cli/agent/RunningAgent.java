@@ -65,14 +65,13 @@ final class RunningAgent {
     Thread.ofPlatform()
         .name("until-eof")
         .daemon()
-        .start(
-            () -> {
-              try {
-                input.transferTo(OutputStream.nullOutputStream());
-              } catch (IOException _) {
-                // Treat a read error as end of file.
-              }
-              System.exit(ExitCode.OK);
-            });
+        .start(() -> {
+          try {
+            input.transferTo(OutputStream.nullOutputStream());
+          } catch (IOException _) {
+            // Treat a read error as end of file.
+          }
+          System.exit(ExitCode.OK);
+        });
   }
 }

@@ -68,14 +68,11 @@ final class LatencyProbe {
         tasks.add(() -> pollUntilVisible(node, id));
       }
     }
-    tasks.add(
-        () -> {
-          writer
-              .client()
-              .transact(List.of(Statement.of(TABLE.insertSql(), id, writer.name())), null);
-          committed[0] = System.nanoTime();
-          return null;
-        });
+    tasks.add(() -> {
+      writer.client().transact(List.of(Statement.of(TABLE.insertSql(), id, writer.name())), null);
+      committed[0] = System.nanoTime();
+      return null;
+    });
     for (PollResult result : Tasks.runAll(tasks)) {
       if (result != null) {
         recorder.add(Duration.ofNanos(result.seenNanos() - committed[0]));

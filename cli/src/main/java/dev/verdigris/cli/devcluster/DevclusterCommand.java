@@ -133,10 +133,8 @@ public final class DevclusterCommand extends CliCommand implements Callable<Inte
       out.print("Generated with --seed " + effectiveSeed + ":\n");
       topology
           .joins()
-          .forEach(
-              (node, bootstrapPeers) ->
-                  bootstrapPeers.forEach(
-                      other -> out.print("    " + node + " -> " + other + "\n")));
+          .forEach((node, bootstrapPeers) ->
+              bootstrapPeers.forEach(other -> out.print("    " + node + " -> " + other + "\n")));
       out.flush();
     }
     boolean isColored = Terminal.isStandardOutput() && System.getenv("NO_COLOR") == null;

@@ -58,9 +58,8 @@ public final class DevclusterRunner implements AutoCloseable {
     }
     List<List<NodeProcess>> clusters =
         topology.clusters().stream()
-            .map(
-                names ->
-                    cluster.nodes().stream().filter(node -> names.contains(node.name())).toList())
+            .map(names ->
+                cluster.nodes().stream().filter(node -> names.contains(node.name())).toList())
             .toList();
     boolean joined =
         Polling.until(
@@ -114,11 +113,10 @@ public final class DevclusterRunner implements AutoCloseable {
           .append(Shell.quote(nodes.getLast().files().config()) + "\n");
     } else if (clusters.size() > 1) {
       text.append("These groups are not linked, so they form separate clusters:\n");
-      clusters.forEach(
-          members ->
-              text.append("    ")
-                  .append(String.join(" ", members.stream().map(NodeProcess::name).toList()))
-                  .append('\n'));
+      clusters.forEach(members ->
+          text.append("    ")
+              .append(String.join(" ", members.stream().map(NodeProcess::name).toList()))
+              .append('\n'));
     }
     text.append("The web console is at ")
         .append(first.getFirst().api().resolve(ConsoleConfig.PATH))

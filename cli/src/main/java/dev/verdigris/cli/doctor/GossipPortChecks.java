@@ -34,18 +34,16 @@ final class GossipPortChecks {
   /// @param responds tests a gossip address, and may block
   static List<Finding> examine(List<HostReply> hosts, Predicate<String> responds) {
     var running = new ArrayList<>(hosts);
-    running.removeIf(
-        host ->
-            host.isSelf() || !host.agent().equals("alive") || host.state().equals("unreachable"));
+    running.removeIf(host ->
+        host.isSelf() || !host.agent().equals("alive") || host.state().equals("unreachable"));
     Collections.shuffle(running);
     List<HostReply> tested = running.stream().limit(TESTED_MAX).toList();
     List<CompletableFuture<Boolean>> results;
     try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
       results =
           tested.stream()
-              .map(
-                  host ->
-                      CompletableFuture.supplyAsync(() -> responds.test(host.address()), threads))
+              .map(host ->
+                  CompletableFuture.supplyAsync(() -> responds.test(host.address()), threads))
               .toList();
     }
     var blocked = new ArrayList<String>();

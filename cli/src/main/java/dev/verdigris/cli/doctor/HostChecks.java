@@ -124,13 +124,12 @@ public final class HostChecks {
   private void checkConfigWarnings() {
     config
         .warnings()
-        .forEach(
-            warning ->
-                findings.add(
-                    Finding.notice(
-                        warning,
-                        "unless that is intended, change the setting, and verify it with"
-                            + " `verdigris config check`")));
+        .forEach(warning ->
+            findings.add(
+                Finding.notice(
+                    warning,
+                    "unless that is intended, change the setting, and verify it with"
+                        + " `verdigris config check`")));
   }
 
   private void checkGossipSecurity() {

@@ -27,12 +27,11 @@ public final class OpenFileChecks {
         .filter(line -> line.startsWith(LIMIT))
         .map(line -> line.substring(LIMIT.length()).strip().split("\\s+")[0])
         .filter(soft -> !soft.equals("unlimited") && Long.parseLong(soft) < MIN)
-        .map(
-            soft ->
-                Finding.notice(
-                    "the node is limited to " + soft + " open files and connections",
-                    "set LimitNOFILE=65536 in its systemd"
-                        + " unit, or run `ulimit -n 65536` before starting it"))
+        .map(soft ->
+            Finding.notice(
+                "the node is limited to " + soft + " open files and connections",
+                "set LimitNOFILE=65536 in its systemd"
+                    + " unit, or run `ulimit -n 65536` before starting it"))
         .toList();
   }
 }

@@ -11,15 +11,14 @@ public final class TemplateChecks {
   public static List<Finding> examine(List<TemplateReply> templates) {
     return templates.stream()
         .filter(template -> template.problem() != null)
-        .map(
-            template ->
-                Finding.fault(
-                        "the file "
-                            + template.target()
-                            + " cannot be updated from its template: "
-                            + template.problem(),
-                        "fix the reported problem; the node retries automatically")
-                    .explaining(ProblemCode.TEMPLATE_FAILING))
+        .map(template ->
+            Finding.fault(
+                    "the file "
+                        + template.target()
+                        + " cannot be updated from its template: "
+                        + template.problem(),
+                    "fix the reported problem; the node retries automatically")
+                .explaining(ProblemCode.TEMPLATE_FAILING))
         .toList();
   }
 }

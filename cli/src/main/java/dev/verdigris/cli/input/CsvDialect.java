@@ -117,12 +117,11 @@ public record CsvDialect(String separator, long headerLine) {
     long headerLine() {
       int columns = columns();
       return records.stream()
-          .filter(
-              record -> {
-                long filled = record.getFields().stream().filter(field -> !field.isBlank()).count();
-                boolean isTitle = filled == 1 && !record.getField(0).isBlank();
-                return columns == 1 || filled * 2 >= columns && !isTitle;
-              })
+          .filter(record -> {
+            long filled = record.getFields().stream().filter(field -> !field.isBlank()).count();
+            boolean isTitle = filled == 1 && !record.getField(0).isBlank();
+            return columns == 1 || filled * 2 >= columns && !isTitle;
+          })
           .findFirst()
           .map(CsvRecord::getStartingLineNumber)
           .orElse(1L);

@@ -28,23 +28,22 @@ final class Services {
   static Table parse(String text, String source) {
     var rows = new LinkedHashMap<List<@Nullable Object>, List<@Nullable Object>>();
     text.lines()
-        .forEach(
-            line -> {
-              int hash = line.indexOf('#');
-              Matcher entry = ENTRY.matcher(hash < 0 ? line : line.substring(0, hash));
-              if (entry.matches()) {
-                Inputs.checkRowLimit(rows.size(), source);
-                var row = new ArrayList<@Nullable Object>();
-                Collections.addAll(
-                    row,
-                    entry.group("name"),
-                    Long.valueOf(entry.group("port")),
-                    entry.group("protocol"),
-                    entry.group("aliases").strip().replaceAll("\\s+", " "),
-                    hash < 0 ? null : line.substring(hash + 1).strip());
-                rows.put(List.copyOf(row.subList(0, 3)), row);
-              }
-            });
+        .forEach(line -> {
+          int hash = line.indexOf('#');
+          Matcher entry = ENTRY.matcher(hash < 0 ? line : line.substring(0, hash));
+          if (entry.matches()) {
+            Inputs.checkRowLimit(rows.size(), source);
+            var row = new ArrayList<@Nullable Object>();
+            Collections.addAll(
+                row,
+                entry.group("name"),
+                Long.valueOf(entry.group("port")),
+                entry.group("protocol"),
+                entry.group("aliases").strip().replaceAll("\\s+", " "),
+                hash < 0 ? null : line.substring(hash + 1).strip());
+            rows.put(List.copyOf(row.subList(0, 3)), row);
+          }
+        });
     return new Table("services", source, COLUMNS, List.copyOf(rows.values()));
   }
 }

@@ -46,13 +46,12 @@ record KvTable(VerdigrisClient client) {
     requireCapacity(entries);
     transact(
         entries.stream()
-            .map(
-                each ->
-                    Statement.of(
-                        KvWrites.PUT_HEX,
-                        each.key(),
-                        HexFormat.of().formatHex(each.value()),
-                        each.flags()))
+            .map(each ->
+                Statement.of(
+                    KvWrites.PUT_HEX,
+                    each.key(),
+                    HexFormat.of().formatHex(each.value()),
+                    each.flags()))
             .toList());
   }
 

@@ -161,10 +161,9 @@ record CsvLayout(
         && split.getFirst().getFieldCount() == 1
         && whole.stream()
             .skip(1)
-            .allMatch(
-                record ->
-                    record.getFieldCount() == 1
-                        && DecimalMark.COMMA.normalize(record.getField(0).strip()) != null);
+            .allMatch(record ->
+                record.getFieldCount() == 1
+                    && DecimalMark.COMMA.normalize(record.getField(0).strip()) != null);
   }
 
   /// Returns the line of the header according to the file's structure. A title may contain the

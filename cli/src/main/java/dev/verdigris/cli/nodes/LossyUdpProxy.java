@@ -138,14 +138,13 @@ public final class LossyUdpProxy implements AutoCloseable {
     var bytes = ByteBuffer.allocateDirect(PACKET_BYTES_MAX);
     try (selector) {
       while (!isClosed) {
-        selector.select(
-            key -> {
-              try {
-                read((ProxySocket) key.attachment(), bytes);
-              } catch (IOException _) {
-                // Treat the error as packet loss.
-              }
-            });
+        selector.select(key -> {
+          try {
+            read((ProxySocket) key.attachment(), bytes);
+          } catch (IOException _) {
+            // Treat the error as packet loss.
+          }
+        });
       }
       for (SelectionKey key : selector.keys()) {
         key.channel().close();

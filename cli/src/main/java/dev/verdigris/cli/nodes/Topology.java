@@ -77,19 +77,16 @@ public record Topology(Map<String, Set<String>> joins, Map<Pair, Link> links, Li
   /// Returns the connected components, each of which forms a separate cluster.
   public List<List<String>> clusters() {
     var clusters = new ArrayList<Set<String>>();
-    joins.forEach(
-        (node, bootstrapPeers) -> {
-          var merged = new LinkedHashSet<String>();
-          clusters.removeIf(
-              known -> {
-                boolean isJoined =
-                    known.contains(node) || !Collections.disjoint(known, bootstrapPeers);
-                return isJoined && merged.addAll(known);
-              });
-          merged.add(node);
-          merged.addAll(bootstrapPeers);
-          clusters.add(merged);
-        });
+    joins.forEach((node, bootstrapPeers) -> {
+      var merged = new LinkedHashSet<String>();
+      clusters.removeIf(known -> {
+        boolean isJoined = known.contains(node) || !Collections.disjoint(known, bootstrapPeers);
+        return isJoined && merged.addAll(known);
+      });
+      merged.add(node);
+      merged.addAll(bootstrapPeers);
+      clusters.add(merged);
+    });
     return clusters.stream().map(List::copyOf).toList();
   }
 

@@ -21,13 +21,12 @@ public final class Outline {
     if (!isBlock(value)) {
       lines.add(inline(value));
     } else if (value instanceof Map<?, ?> fields) {
-      fields.forEach(
-          (name, field) -> {
-            lines.add(inline(name) + ":" + (isBlock(field) ? "" : " " + inline(field)));
-            if (isBlock(field)) {
-              lines(field).forEach(line -> lines.add("  " + line));
-            }
-          });
+      fields.forEach((name, field) -> {
+        lines.add(inline(name) + ":" + (isBlock(field) ? "" : " " + inline(field)));
+        if (isBlock(field)) {
+          lines(field).forEach(line -> lines.add("  " + line));
+        }
+      });
     } else if (value instanceof List<?> elements) {
       for (Object element : elements) {
         List<String> own = lines(element);

@@ -91,9 +91,8 @@ final class EntryExecutor {
     switch (DotCommand.named(name)) {
       case TABLES ->
           names.read().keySet().stream()
-              .filter(
-                  table ->
-                      table.toLowerCase(Locale.ROOT).contains(argument.toLowerCase(Locale.ROOT)))
+              .filter(table ->
+                  table.toLowerCase(Locale.ROOT).contains(argument.toLowerCase(Locale.ROOT)))
               .map(TerminalText::visible)
               .forEach(out::println);
       case SCHEMA -> printSchema(argument, out);

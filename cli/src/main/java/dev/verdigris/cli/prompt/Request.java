@@ -22,17 +22,16 @@ final class Request {
     Thread.ofPlatform()
         .daemon()
         .name("request")
-        .start(
-            () -> {
-              try {
-                var out = new PrintWriter(request.output);
-                work.accept(out);
-                out.flush();
-                request.done.complete(null);
-              } catch (RuntimeException failure) {
-                request.done.completeExceptionally(failure);
-              }
-            });
+        .start(() -> {
+          try {
+            var out = new PrintWriter(request.output);
+            work.accept(out);
+            out.flush();
+            request.done.complete(null);
+          } catch (RuntimeException failure) {
+            request.done.completeExceptionally(failure);
+          }
+        });
     return request;
   }
 

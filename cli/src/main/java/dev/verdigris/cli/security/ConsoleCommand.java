@@ -81,11 +81,10 @@ public final class ConsoleCommand extends CliCommand implements Callable<Integer
       while (true) {
         permits.acquire();
         Socket browser = listener.accept();
-        Thread.startVirtualThread(
-            () -> {
-              forward(browser, tls, node);
-              permits.release();
-            });
+        Thread.startVirtualThread(() -> {
+          forward(browser, tls, node);
+          permits.release();
+        });
       }
     }
   }

@@ -147,14 +147,13 @@ final class DescriptorStore implements SocketStore {
         .entrySet()
         .removeIf(
             each -> !each.getValue().isUnused() || !filter.test(each.getKey(), each.getValue()));
-    unused.forEach(
-        (name, kept) -> {
-          notify.accept("FDSTOREREMOVE=1\nFDNAME=" + name, HostCalls.NONE);
-          HostCalls.close(kept.descriptor());
-          sockets.remove(name);
-          markers.delete(name);
-          releaseDeadlineNanos = System.nanoTime() + RELEASE_WAIT_MAX.toNanos();
-        });
+    unused.forEach((name, kept) -> {
+      notify.accept("FDSTOREREMOVE=1\nFDNAME=" + name, HostCalls.NONE);
+      HostCalls.close(kept.descriptor());
+      sockets.remove(name);
+      markers.delete(name);
+      releaseDeadlineNanos = System.nanoTime() + RELEASE_WAIT_MAX.toNanos();
+    });
     return !unused.isEmpty();
   }
 

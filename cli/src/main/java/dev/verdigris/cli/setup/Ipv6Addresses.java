@@ -62,12 +62,11 @@ record Ipv6Addresses(List<Entry> entries) {
         .max(
             Comparator.comparingInt(
                 each -> Arrays.mismatch(each.getAddress(), address.getAddress())))
-        .orElseThrow(
-            () ->
-                new CommandFailedException(
-                    "this host reaches the cluster only from the temporary address "
-                        + address.getHostAddress()
-                        + ", which will expire; give it a stable address, or specify one with"
-                        + " --advertise"));
+        .orElseThrow(() ->
+            new CommandFailedException(
+                "this host reaches the cluster only from the temporary address "
+                    + address.getHostAddress()
+                    + ", which will expire; give it a stable address, or specify one with"
+                    + " --advertise"));
   }
 }

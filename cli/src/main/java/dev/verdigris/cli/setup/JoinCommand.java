@@ -185,9 +185,8 @@ public final class JoinCommand implements Callable<Integer> {
   static int gossipPort(Optional<Config> config) {
     return config
         .map(Config::gossip)
-        .map(
-            gossip ->
-                Objects.requireNonNullElse(gossip.externalAddr(), gossip.bindAddr()).getPort())
+        .map(gossip ->
+            Objects.requireNonNullElse(gossip.externalAddr(), gossip.bindAddr()).getPort())
         .orElse(Endpoint.DEFAULT_PORT);
   }
 

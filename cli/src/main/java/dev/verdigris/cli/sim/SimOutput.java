@@ -63,15 +63,14 @@ final class SimOutput {
   private static void traffic(StringBuilder text, FleetReport report) {
     report
         .traffic()
-        .forEach(
-            (kind, amount) -> {
-              if (amount.messages() > 0) {
-                row(
-                    text,
-                    "sent: " + name(kind),
-                    "%d messages, about %d KiB".formatted(amount.messages(), amount.bytes() >> 10));
-              }
-            });
+        .forEach((kind, amount) -> {
+          if (amount.messages() > 0) {
+            row(
+                text,
+                "sent: " + name(kind),
+                "%d messages, about %d KiB".formatted(amount.messages(), amount.bytes() >> 10));
+          }
+        });
     if (report.connections().count() > 0) {
       row(
           text,
@@ -167,15 +166,14 @@ final class SimOutput {
   /// @param baseline the run to compare with, which is included as the `against` field; null for
   ///     none
   static String json(FleetReport report, @Nullable FleetReport baseline) {
-    return PrettyJson.generate(
-        json -> {
-          writeFields(json.writeStartObject(), report);
-          if (baseline != null) {
-            writeFields(json.writeObjectPropertyStart("against"), baseline);
-            json.writeEndObject();
-          }
-          json.writeEndObject();
-        });
+    return PrettyJson.generate(json -> {
+      writeFields(json.writeStartObject(), report);
+      if (baseline != null) {
+        writeFields(json.writeObjectPropertyStart("against"), baseline);
+        json.writeEndObject();
+      }
+      json.writeEndObject();
+    });
   }
 
   private static void writeFields(JsonGenerator json, FleetReport report) {
@@ -197,12 +195,11 @@ final class SimOutput {
     json.writeObjectPropertyStart("sent");
     report
         .traffic()
-        .forEach(
-            (kind, amount) ->
-                json.writeObjectPropertyStart(name(kind))
-                    .writeNumberProperty("messages", amount.messages())
-                    .writeNumberProperty("bytes", amount.bytes())
-                    .writeEndObject());
+        .forEach((kind, amount) ->
+            json.writeObjectPropertyStart(name(kind))
+                .writeNumberProperty("messages", amount.messages())
+                .writeNumberProperty("bytes", amount.bytes())
+                .writeEndObject());
     json.writeEndObject();
     write(json, "connections", report.connections());
     write(json, "crash_detected_first_s", report.members().firstDetection());

@@ -97,18 +97,16 @@ class ClusterVerifyCommandTest {
         file.set(Setting.TRIGGERS, false);
         await()
             .atMost(TIMEOUT)
-            .untilAsserted(
-                () ->
-                    assertThat(verify(0).out())
-                        .contains("1 row in 1 table with 1 of 1 peer: no differences found."));
+            .untilAsserted(() ->
+                assertThat(verify(0).out())
+                    .contains("1 row in 1 table with 1 of 1 peer: no differences found."));
         await()
             .pollInSameThread()
             .atMost(TIMEOUT)
-            .until(
-                () -> {
-                  file.exec("DELETE FROM t");
-                  return file.changes() == 1;
-                });
+            .until(() -> {
+              file.exec("DELETE FROM t");
+              return file.changes() == 1;
+            });
 
         assertThat(verify(3).out())
             .containsPattern(
@@ -125,10 +123,9 @@ class ClusterVerifyCommandTest {
         }
         await()
             .atMost(TIMEOUT)
-            .untilAsserted(
-                () ->
-                    assertThat(verify(0, "--skip-down").out())
-                        .contains("1 of 1 peer", "Skipped 1 member that is down."));
+            .untilAsserted(() ->
+                assertThat(verify(0, "--skip-down").out())
+                    .contains("1 of 1 peer", "Skipped 1 member that is down."));
         assertThat(verify(4, "--json").out())
             .contains("\"result\": \"incomplete\"", "\"status\": \"unreachable\"");
       }

@@ -311,16 +311,15 @@ class ConsulImportTest {
   private FutureTask<Integer> startTakeOver(Path definitions) {
     Path asked = definitions.resolve("asked");
     var status =
-        new FutureTask<>(
-            () ->
-                run(
-                    "take-over",
-                    "--accept",
-                    "differences",
-                    "--consul-config",
-                    definitions.toString(),
-                    "--exec",
-                    "touch " + asked));
+        new FutureTask<>(() ->
+            run(
+                "take-over",
+                "--accept",
+                "differences",
+                "--consul-config",
+                definitions.toString(),
+                "--exec",
+                "touch " + asked));
     Thread.ofPlatform().start(status);
     await().atMost(Duration.ofMinutes(1)).until(() -> Files.exists(asked) || status.isDone());
     assertThat(status.isDone()).as(cli.out() + cli.err()).isFalse();
@@ -383,10 +382,9 @@ class ConsulImportTest {
 
     await()
         .atMost(Duration.ofMinutes(1))
-        .untilAsserted(
-            () ->
-                assertThatThrownBy(() -> api.withToken(SECRET).get("catalog/nodes"))
-                    .hasMessageContaining("ACL not found"));
+        .untilAsserted(() ->
+            assertThatThrownBy(() -> api.withToken(SECRET).get("catalog/nodes"))
+                .hasMessageContaining("ACL not found"));
     assertThat(runImport()).as(cli.out()).isZero();
     assertThat(cli.out()).contains("token: 0 in Consul, 0 to write, 1 to delete");
   }

@@ -159,11 +159,10 @@ class DoctorCommandTest {
     var cli = new Cli();
     await()
         .atMost(Duration.ofMinutes(1))
-        .until(
-            () -> {
-              cli.execute("doctor", "--config", config.toString());
-              return cli.out().contains("cannot list the backups") || cli.out().contains("socket");
-            });
+        .until(() -> {
+          cli.execute("doctor", "--config", config.toString());
+          return cli.out().contains("cannot list the backups") || cli.out().contains("socket");
+        });
     assertThat(cli.out()).contains("cannot list the backups").doesNotContain("start the node");
   }
 

@@ -579,9 +579,8 @@ class LoadCommandTest {
             new InputOptions().open(source, Source.STANDARD_INPUT, _ -> false, _ -> {}),
             target,
             target.columns().stream()
-                .map(
-                    column ->
-                        new ValueConverter(column, null, new NumberReader(numbers, null), null))
+                .map(column ->
+                    new ValueConverter(column, null, new NumberReader(numbers, null), null))
                 .toList(),
             new RowMapper.Rules(List.of(), false, 0),
             _ -> {});
@@ -640,9 +639,8 @@ class LoadCommandTest {
           public void row(List<@Nullable Object> values) {
             rows.add(
                 values.stream()
-                    .map(
-                        value ->
-                            value instanceof String ? "'" + value + "'" : String.valueOf(value))
+                    .map(value ->
+                        value instanceof String ? "'" + value + "'" : String.valueOf(value))
                     .collect(Collectors.joining("|")));
           }
         });

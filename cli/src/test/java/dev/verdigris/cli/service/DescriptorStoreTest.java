@@ -44,10 +44,9 @@ class DescriptorStoreTest {
       assertThat(sent).containsExactly("FDSTOREREMOVE=1\nFDNAME=" + name);
       await()
           .atMost(Duration.ofMinutes(1))
-          .untilAsserted(
-              () ->
-                  assertThatThrownBy(() -> SocketChannel.open(address).close())
-                      .isInstanceOf(ConnectException.class));
+          .untilAsserted(() ->
+              assertThatThrownBy(() -> SocketChannel.open(address).close())
+                  .isInstanceOf(ConnectException.class));
     }
     store.releaseUnused();
   }

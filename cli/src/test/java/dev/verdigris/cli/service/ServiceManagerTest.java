@@ -79,13 +79,12 @@ class ServiceManagerTest {
   private static void occupyCarriers(AtomicBoolean isLoaded) throws InterruptedException {
     for (int i = 0; i < Runtime.getRuntime().availableProcessors(); i++) {
       var started = new CountDownLatch(1);
-      Thread.startVirtualThread(
-          () -> {
-            started.countDown();
-            while (isLoaded.get()) {
-              Thread.onSpinWait();
-            }
-          });
+      Thread.startVirtualThread(() -> {
+        started.countDown();
+        while (isLoaded.get()) {
+          Thread.onSpinWait();
+        }
+      });
       var _ = started.await(5, TimeUnit.SECONDS); // times out if no carrier is left
     }
   }

@@ -192,12 +192,11 @@ class JoinCommandTest {
     start("c");
     await().until(() -> problems("c").contains("certificate_invalid"));
     await()
-        .until(
-            () ->
-                new Cli()
-                        .execute(
-                            "exec", "DELETE FROM notes WHERE 0", "--config", config("c").toString())
-                    != 0);
+        .until(() ->
+            new Cli()
+                    .execute(
+                        "exec", "DELETE FROM notes WHERE 0", "--config", config("c").toString())
+                != 0);
     assertThat(failure("c", "exec", "INSERT INTO notes VALUES ('rejected')"))
         .contains("was revoked and accepts no writes");
     await().until(() -> !run("b", "cluster", "members").contains(port("c")));
@@ -257,10 +256,9 @@ class JoinCommandTest {
     String imported = "SELECT region, service FROM discovery_remote_services";
     await().until(() -> run("us", "query", imported).contains("eu|web"));
     await()
-        .untilAsserted(
-            () ->
-                assertThat(run("us", "--gateway", "bridge", "status"))
-                    .containsPattern("eu\\W+current"));
+        .untilAsserted(() ->
+            assertThat(run("us", "--gateway", "bridge", "status"))
+                .containsPattern("eu\\W+current"));
     assertThat(run("eu", "--gateway", "bridge", "release", "discovery-export")).contains("nothing");
     assertThat(failure("eu", "--gateway", "bridge", "held", "x")).contains("there is no bridge x");
     assertThat(failure("eu", "bridge", "status")).contains("add --gateway");
@@ -353,12 +351,11 @@ class JoinCommandTest {
     start("b");
     start("c");
     await()
-        .until(
-            () ->
-                run("a", "ca", "status").contains("\"unreported\": []")
-                    && Stream.of("b", "c")
-                        .map(this::port)
-                        .allMatch(run("a", "cluster", "members")::contains));
+        .until(() ->
+            run("a", "ca", "status").contains("\"unreported\": []")
+                && Stream.of("b", "c")
+                    .map(this::port)
+                    .allMatch(run("a", "cluster", "members")::contains));
     assertThat(failure("b", "ca", "rotate")).containsAnyOf("--ca-key", "try again");
     Path key = Files.copy(directory.resolve("a/data/pki/ca.key"), directory.resolve("offline.key"));
 

@@ -103,11 +103,10 @@ class LiveTemplateTest implements TemplateListener {
     await()
         .atMost(TIMEOUT)
         .pollInterval(10, TimeUnit.MILLISECONDS)
-        .untilAsserted(
-            () -> {
-              advanceClock(Duration.ofSeconds(1));
-              assertThat(target).hasContent(text);
-            });
+        .untilAsserted(() -> {
+          advanceClock(Duration.ofSeconds(1));
+          assertThat(target).hasContent(text);
+        });
   }
 
   @Test
@@ -146,11 +145,10 @@ class LiveTemplateTest implements TemplateListener {
     Files.writeString(source, "<% for");
     await()
         .atMost(TIMEOUT)
-        .until(
-            () -> {
-              advanceClock(Duration.ofSeconds(1));
-              return !failures.isEmpty();
-            });
+        .until(() -> {
+          advanceClock(Duration.ofSeconds(1));
+          return !failures.isEmpty();
+        });
 
     assertThat(target).hasContent("- web:80\n");
     assertThat(failures.getFirst()).contains("/t.rhai:1:1: ");
@@ -201,14 +199,13 @@ class LiveTemplateTest implements TemplateListener {
     assertThat(live.subscriptionCount()).isEqualTo(1);
     await()
         .atMost(TIMEOUT)
-        .untilAsserted(
-            () -> {
-              var cli = new Cli();
-              cli.execute("subs", "list", "--admin-path=" + directory.resolve("s"));
-              assertThat(cli.out())
-                  .containsOnlyOnce("\"followers\": 1")
-                  .doesNotContainPattern("\"followers\": [2-9]");
-            });
+        .untilAsserted(() -> {
+          var cli = new Cli();
+          cli.execute("subs", "list", "--admin-path=" + directory.resolve("s"));
+          assertThat(cli.out())
+              .containsOnlyOnce("\"followers\": 1")
+              .doesNotContainPattern("\"followers\": [2-9]");
+        });
   }
 
   private String renderFromScratch() throws IOException, InterruptedException {

@@ -212,13 +212,12 @@ class TemplateCommandTest {
             "<%= sql(\"SELECT port FROM apps WHERE name = 'live'\").to_json() %>");
     Thread command =
         Thread.ofPlatform()
-            .start(
-                () ->
-                    cli.execute(
-                        "template",
-                        "--api-addr=" + api,
-                        template + ":" + directory + "/out",
-                        directory + "/missing:" + directory + "/other"));
+            .start(() ->
+                cli.execute(
+                    "template",
+                    "--api-addr=" + api,
+                    template + ":" + directory + "/out",
+                    directory + "/missing:" + directory + "/other"));
     awaitOutput("[]");
 
     new Cli()

@@ -156,14 +156,13 @@ public final class Session {
     Runnable unwatch = nodes.watch(node, call.abort());
     try {
       InputStream body =
-          call.execute(
-              headers -> {
-                // An error response also has a position if the transaction has committed.
-                String position = Objects.requireNonNullElse(headers.get(POSITION_HEADER), "");
-                nodes.markResponse(node, position);
-                positions.add(position);
-                received.set(headers);
-              });
+          call.execute(headers -> {
+            // An error response also has a position if the transaction has committed.
+            String position = Objects.requireNonNullElse(headers.get(POSITION_HEADER), "");
+            nodes.markResponse(node, position);
+            positions.add(position);
+            received.set(headers);
+          });
       Call.Headers headers = Objects.requireNonNull(received.get());
       return new Commit(
           VerdigrisClient.readTransaction(body, notices::add),

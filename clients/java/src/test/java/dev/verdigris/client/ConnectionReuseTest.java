@@ -63,15 +63,14 @@ class ConnectionReuseTest {
       throws Exception {
     var closed = new Semaphore(0);
     try (var node =
-        new RawHttpServer(
-            client -> {
-              for (int i = 0; i < responsesPerConnection; i++) {
-                client.readRequest();
-                client.send(RawHttpServer.RESPONSE);
-              }
-              client.socket.close();
-              closed.release();
-            })) {
+        new RawHttpServer(client -> {
+          for (int i = 0; i < responsesPerConnection; i++) {
+            client.readRequest();
+            client.send(RawHttpServer.RESPONSE);
+          }
+          client.socket.close();
+          closed.release();
+        })) {
       runOnThread(
           isVirtual,
           () -> {
@@ -117,12 +116,11 @@ class ConnectionReuseTest {
   @Test
   void discardsConnectionWithUnsolicitedData() throws IOException {
     try (var node =
-        new RawHttpServer(
-            client -> {
-              while (client.readRequest()) {
-                client.send(RawHttpServer.RESPONSE + RawHttpServer.RESPONSE);
-              }
-            })) {
+        new RawHttpServer(client -> {
+          while (client.readRequest()) {
+            client.send(RawHttpServer.RESPONSE + RawHttpServer.RESPONSE);
+          }
+        })) {
       transact(node, 0);
       transact(node, 1);
       assertThat(node.connections()).isEqualTo(2);
@@ -132,13 +130,12 @@ class ConnectionReuseTest {
   @Test
   void honorsConnectionCloseHeader() throws IOException {
     try (var node =
-        new RawHttpServer(
-            client -> {
-              while (client.readRequest()) {
-                client.send(
-                    RawHttpServer.RESPONSE.replace("\r\n\r\n", "\r\nConnection: Close\r\n\r\n"));
-              }
-            })) {
+        new RawHttpServer(client -> {
+          while (client.readRequest()) {
+            client.send(
+                RawHttpServer.RESPONSE.replace("\r\n\r\n", "\r\nConnection: Close\r\n\r\n"));
+          }
+        })) {
       transact(node, 0);
       transact(node, 1);
       assertThat(node.connections()).isEqualTo(2);
@@ -168,21 +165,19 @@ class ConnectionReuseTest {
     var received = new CountDownLatch(1);
     var interrupted = new CountDownLatch(1);
     try (var node =
-        new RawHttpServer(
-            client -> {
-              client.readRequest();
-              received.countDown();
-              interrupted.await();
-              client.send(RawHttpServer.RESPONSE);
-            })) {
+        new RawHttpServer(client -> {
+          client.readRequest();
+          received.countDown();
+          interrupted.await();
+          client.send(RawHttpServer.RESPONSE);
+        })) {
       var done = new CompletableFuture<Boolean>();
       Thread writer =
           Thread.ofPlatform()
-              .start(
-                  () -> {
-                    transact(node, 0);
-                    done.complete(Thread.interrupted());
-                  });
+              .start(() -> {
+                transact(node, 0);
+                done.complete(Thread.interrupted());
+              });
       received.await();
       writer.interrupt();
       interrupted.countDown();
@@ -197,12 +192,11 @@ class ConnectionReuseTest {
       for (int i = 0; i < 16; i++) {
         Thread.Builder kind = i % 2 == 0 ? Thread.ofVirtual() : Thread.ofPlatform();
         threads.add(
-            kind.start(
-                () -> {
-                  for (int j = 0; j < 50; j++) {
-                    transact(node, j);
-                  }
-                }));
+            kind.start(() -> {
+              for (int j = 0; j < 50; j++) {
+                transact(node, j);
+              }
+            }));
       }
       for (Thread thread : threads) {
         thread.join();

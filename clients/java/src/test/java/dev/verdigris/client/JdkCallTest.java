@@ -40,14 +40,13 @@ class JdkCallTest {
   void reportsRedirectWithoutFollowingIt(int status) throws IOException {
     try (RawHttpServer other = RawHttpServer.alwaysSucceeding();
         var node =
-            new RawHttpServer(
-                client -> {
-                  while (client.readRequest()) {
-                    client.send(
-                        "HTTP/1.1 %d Moved\r\nlocation: %s/\r\ncontent-length: 0\r\n\r\n"
-                            .formatted(status, other.uri()));
-                  }
-                })) {
+            new RawHttpServer(client -> {
+              while (client.readRequest()) {
+                client.send(
+                    "HTTP/1.1 %d Moved\r\nlocation: %s/\r\ncontent-length: 0\r\n\r\n"
+                        .formatted(status, other.uri()));
+              }
+            })) {
       CookieHandler.setDefault(new CookieManager());
       assertThat(JdkCall.isRequired(node.uri())).isTrue();
       var client = new VerdigrisClient(node.uri(), "a token");

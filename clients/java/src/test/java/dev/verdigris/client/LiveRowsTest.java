@@ -67,13 +67,12 @@ class LiveRowsTest {
           {"change":["update",2,[5],3,"05"]}
           {"eob":{"change_id":3}}
           """);
-      results.forEach(
-          (subscription, result) -> {
-            for (int change = 1; change <= 3; change++) {
-              result.take(subscription.iterator().next());
-              assertThat(result.rows()).containsExactly(List.of(5L), List.of(10L));
-            }
-          });
+      results.forEach((subscription, result) -> {
+        for (int change = 1; change <= 3; change++) {
+          result.take(subscription.iterator().next());
+          assertThat(result.rows()).containsExactly(List.of(5L), List.of(10L));
+        }
+      });
     } finally {
       results.keySet().forEach(Subscription::close);
     }

@@ -47,12 +47,11 @@ final class RawHttpServer implements AutoCloseable {
   /// Returns a server that responds to every request with [#RESPONSE] and keeps its connections
   /// open.
   static RawHttpServer alwaysSucceeding() throws IOException {
-    return new RawHttpServer(
-        client -> {
-          while (client.readRequest()) {
-            client.send(RESPONSE);
-          }
-        });
+    return new RawHttpServer(client -> {
+      while (client.readRequest()) {
+        client.send(RESPONSE);
+      }
+    });
   }
 
   int port() {
@@ -74,14 +73,13 @@ final class RawHttpServer implements AutoCloseable {
         Socket socket = listener.accept();
         open.add(socket);
         Thread.ofVirtual()
-            .start(
-                () -> {
-                  try (socket) {
-                    handler.handle(new ClientConnection(socket));
-                  } catch (Exception _) {
-                    // The client or the test closed the connection.
-                  }
-                });
+            .start(() -> {
+              try (socket) {
+                handler.handle(new ClientConnection(socket));
+              } catch (Exception _) {
+                // The client or the test closed the connection.
+              }
+            });
       }
     } catch (IOException _) {
       // The test closed the listener.

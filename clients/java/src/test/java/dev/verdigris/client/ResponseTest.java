@@ -29,12 +29,11 @@ class ResponseTest {
   /// first response.
   private static void assertParsed(String response) throws IOException {
     try (var node =
-        new RawHttpServer(
-            client -> {
-              while (client.readRequest()) {
-                client.send(response);
-              }
-            })) {
+        new RawHttpServer(client -> {
+          while (client.readRequest()) {
+            client.send(response);
+          }
+        })) {
       var client = new VerdigrisClient(node.uri(), null);
       for (int i = 0; i < 2; i++) {
         assertThat(client.transact(List.of(), null).rowsAffected()).containsExactly(1L);
@@ -45,11 +44,10 @@ class ResponseTest {
 
   private static void assertFails(String response, String message) throws IOException {
     try (var node =
-        new RawHttpServer(
-            client -> {
-              client.readRequest();
-              client.send(response);
-            })) {
+        new RawHttpServer(client -> {
+          client.readRequest();
+          client.send(response);
+        })) {
       assertThatThrownBy(() -> new VerdigrisClient(node.uri(), null).transact(List.of(), null))
           .isInstanceOf(ClientException.class)
           .hasMessageContaining(message);
@@ -59,14 +57,13 @@ class ResponseTest {
   @Test
   void parsesResponseSentByteByByte() throws IOException {
     try (var node =
-        new RawHttpServer(
-            client -> {
-              client.readRequest();
-              client.socket.setTcpNoDelay(true);
-              for (byte one : RawHttpServer.RESPONSE.getBytes(StandardCharsets.ISO_8859_1)) {
-                client.socket.getOutputStream().write(one);
-              }
-            })) {
+        new RawHttpServer(client -> {
+          client.readRequest();
+          client.socket.setTcpNoDelay(true);
+          for (byte one : RawHttpServer.RESPONSE.getBytes(StandardCharsets.ISO_8859_1)) {
+            client.socket.getOutputStream().write(one);
+          }
+        })) {
       assertThat(new VerdigrisClient(node.uri(), null).transact(List.of(), null).version())
           .isEqualTo(1);
     }
@@ -85,11 +82,10 @@ class ResponseTest {
   @Test
   void readsBodyUntilConnectionCloses() throws IOException {
     try (var node =
-        new RawHttpServer(
-            client -> {
-              client.readRequest();
-              client.send(HEAD + "\r\n" + RawHttpServer.BODY);
-            })) {
+        new RawHttpServer(client -> {
+          client.readRequest();
+          client.send(HEAD + "\r\n" + RawHttpServer.BODY);
+        })) {
       var client = new VerdigrisClient(node.uri(), null);
       assertThat(client.transact(List.of(), null).version()).isEqualTo(1);
     }
@@ -163,12 +159,11 @@ class ResponseTest {
   @Test
   void timesOutWhenServerStalls() throws IOException {
     try (var node =
-        new RawHttpServer(
-            client -> {
-              client.readRequest();
-              client.send(RawHttpServer.RESPONSE.substring(0, 20));
-              client.readRequest();
-            })) {
+        new RawHttpServer(client -> {
+          client.readRequest();
+          client.send(RawHttpServer.RESPONSE.substring(0, 20));
+          client.readRequest();
+        })) {
       var client = new VerdigrisClient(List.of(node.uri()), null, Duration.ofMillis(99));
       assertThatThrownBy(() -> client.transact(List.of(), Duration.ofMillis(1)))
           .hasMessageContaining("timed out");

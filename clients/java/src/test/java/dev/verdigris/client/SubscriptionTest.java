@@ -199,15 +199,14 @@ class SubscriptionTest {
   void failsWhenServerIsNotHttp() throws IOException {
     try (var listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       Thread.ofVirtual()
-          .start(
-              () -> {
-                try (Socket client = listener.accept()) {
-                  client.getOutputStream().write("-ERR unknown command\r\n".getBytes(US_ASCII));
-                  client.getInputStream().transferTo(OutputStream.nullOutputStream());
-                } catch (IOException _) {
-                  // The client closed the connection.
-                }
-              });
+          .start(() -> {
+            try (Socket client = listener.accept()) {
+              client.getOutputStream().write("-ERR unknown command\r\n".getBytes(US_ASCII));
+              client.getInputStream().transferTo(OutputStream.nullOutputStream());
+            } catch (IOException _) {
+              // The client closed the connection.
+            }
+          });
       URI address = URI.create("http://127.0.0.1:" + listener.getLocalPort());
       assertThatThrownBy(() -> new VerdigrisClient(address, null).subscribe(QUERY))
           .isInstanceOf(ClientException.class)
@@ -302,11 +301,10 @@ class SubscriptionTest {
     StreamOptions options =
         StreamOptions.DEFAULT
             .interruptions(reason -> notifications.add("broken"))
-            .resumptions(
-                () -> {
-                  notifications.add("resumed");
-                  resumed.complete(true);
-                });
+            .resumptions(() -> {
+              notifications.add("resumed");
+              resumed.complete(true);
+            });
     try (Subscription subscription = subscribe(options)) {
       Thread reader = Thread.ofPlatform().start(() -> subscription.forEach(event -> {}));
       assertThat(resumed.orTimeout(60, TimeUnit.SECONDS).join()).isTrue();
@@ -338,17 +336,16 @@ class SubscriptionTest {
     Subscription subscription = subscribe(StreamOptions.DEFAULT);
     var complete = new CompletableFuture<Boolean>();
     Thread.ofPlatform()
-        .start(
-            () -> {
-              int events = 0;
-              for (LiveEvent event : subscription) {
-                events++;
-                if (event instanceof Complete) {
-                  complete.complete(true);
-                }
-              }
-              eventCount.complete(events);
-            });
+        .start(() -> {
+          int events = 0;
+          for (LiveEvent event : subscription) {
+            events++;
+            if (event instanceof Complete) {
+              complete.complete(true);
+            }
+          }
+          eventCount.complete(events);
+        });
     complete.get(60, TimeUnit.SECONDS);
     subscription.close();
     assertThat(eventCount.get(60, TimeUnit.SECONDS)).isEqualTo(3);
@@ -362,14 +359,13 @@ class SubscriptionTest {
       var complete = new CompletableFuture<Boolean>();
       Thread.Builder kind = isVirtual ? Thread.ofVirtual() : Thread.ofPlatform();
       Thread reader =
-          kind.start(
-              () -> {
-                for (LiveEvent event : subscription) {
-                  if (event instanceof Complete) {
-                    complete.complete(true);
-                  }
-                }
-              });
+          kind.start(() -> {
+            for (LiveEvent event : subscription) {
+              if (event instanceof Complete) {
+                complete.complete(true);
+              }
+            }
+          });
       complete.join();
       reader.interrupt();
       assertThat(reader.join(Duration.ofSeconds(60))).isTrue();

@@ -42,12 +42,11 @@ class TaskThreadTest {
     var finished = new ArrayList<String>();
     var started = new CountDownLatch(1);
     var stopped = new CountDownLatch(1);
-    thread.execute(
-        () -> {
-          started.countDown();
-          Threads.await(stopped);
-          finished.add(Thread.interrupted() ? "interrupted" : "running");
-        });
+    thread.execute(() -> {
+      started.countDown();
+      Threads.await(stopped);
+      finished.add(Thread.interrupted() ? "interrupted" : "running");
+    });
     thread.execute(() -> finished.add("due"));
     var _ = thread.schedule(Duration.ofDays(1), () -> finished.add("delayed"));
     started.await();

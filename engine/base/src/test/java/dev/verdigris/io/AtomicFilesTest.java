@@ -48,10 +48,9 @@ class AtomicFilesTest {
   @Test
   void failedAdjustmentExposesAndChangesNothing() {
     var failing =
-        Access.setBy(
-            file -> {
-              throw new IOException("failed with mode " + modeOf(file));
-            });
+        Access.setBy(file -> {
+          throw new IOException("failed with mode " + modeOf(file));
+        });
     assertThatThrownBy(() -> AtomicFiles.replace(target, NEW, failing))
         .hasMessage("failed with mode rw-------");
     assertOnlyTargetExistsWith(OLD);

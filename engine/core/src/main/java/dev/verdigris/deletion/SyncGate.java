@@ -114,11 +114,10 @@ public final class SyncGate {
   private static boolean isBehindItsHorizon(PeerState peer, SyncState local) {
     return peer.horizon()
         .entries()
-        .anyMatch(
-            each ->
-                !completeVersions(peer.versions(), each.actor())
-                    .plus(completeVersions(local, each.actor()))
-                    .contains(each.version()));
+        .anyMatch(each ->
+            !completeVersions(peer.versions(), each.actor())
+                .plus(completeVersions(local, each.actor()))
+                .contains(each.version()));
   }
 
   /// Includes the versions of the peer's horizon, which a peer that is itself catching up may lack.
@@ -137,14 +136,13 @@ public final class SyncGate {
 
   /// A contested version counts as missing, because the node may have the other transaction of that number.
   private boolean lacksCollected(SyncState node, GcHorizon own, Stream<GcHorizon.Entry> other) {
-    return other.anyMatch(
-        entry -> {
-          RangeSet needed = own.uncovered(entry);
-          return !needed.isEmpty()
-              && !completeVersions(node, entry.actor())
-                  .minus(contested.apply(entry.actor()))
-                  .containsAll(needed);
-        });
+    return other.anyMatch(entry -> {
+      RangeSet needed = own.uncovered(entry);
+      return !needed.isEmpty()
+          && !completeVersions(node, entry.actor())
+              .minus(contested.apply(entry.actor()))
+              .containsAll(needed);
+    });
   }
 
   private Stream<GcHorizon.Entry> entriesFor(PeerState peer) {

@@ -182,9 +182,8 @@ public final class ForkDetector {
   /// Returns the contested versions of which this node has no changes, or null if they are too many to list.
   private @Nullable Dependencies emptiedVersions() {
     Dependencies emptied =
-        ambiguous.map(
-            (actor, numbers) ->
-                actor.equals(self) ? RangeSet.EMPTY : numbers.minus(reissues.withChanges(actor)));
+        ambiguous.map((actor, numbers) ->
+            actor.equals(self) ? RangeSet.EMPTY : numbers.minus(reissues.withChanges(actor)));
     return emptied.isTooLarge() ? null : emptied;
   }
 

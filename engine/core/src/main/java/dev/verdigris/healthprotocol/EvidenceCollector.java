@@ -306,11 +306,10 @@ final class EvidenceCollector {
     localProber.assign(actor, tested, now);
     boolean isHostUnreachable = tested.contains(HOST) && localProber.isUnreachable(actor, HOST);
     return usable.stream()
-        .filter(
-            id ->
-                tested.contains(id)
-                    ? localProber.isUnreachable(actor, id)
-                    : isHostUnreachable && directory.followsHost(actor, id))
+        .filter(id ->
+            tested.contains(id)
+                ? localProber.isUnreachable(actor, id)
+                : isHostUnreachable && directory.followsHost(actor, id))
         .toList();
   }
 }

@@ -123,21 +123,20 @@ final class LocalProber {
 
   /// Pings in every round at first, and then once per second.
   void runRound(Moment now) {
-    watched.forEach(
-        (actor, each) -> {
-          if (++each.rounds == PINGS_BEFORE_TESTS) {
-            onChange.accept(actor);
-          }
-          if (each.rounds == PeerProber.ATTEMPTS) {
-            trigger.onSilent(actor, now);
-          }
-          if (ring.isUnsuspected(actor) && ++each.unsuspectedRounds == BROKEN_LINK_ROUNDS) {
-            trigger.onBrokenLink(actor, now);
-          }
-          if (each.rounds <= FREQUENT_PINGS || each.rounds % PeerProber.ATTEMPTS == 0) {
-            gossip.send(each.member, new HealthPacket.Ping());
-          }
-        });
+    watched.forEach((actor, each) -> {
+      if (++each.rounds == PINGS_BEFORE_TESTS) {
+        onChange.accept(actor);
+      }
+      if (each.rounds == PeerProber.ATTEMPTS) {
+        trigger.onSilent(actor, now);
+      }
+      if (ring.isUnsuspected(actor) && ++each.unsuspectedRounds == BROKEN_LINK_ROUNDS) {
+        trigger.onBrokenLink(actor, now);
+      }
+      if (each.rounds <= FREQUENT_PINGS || each.rounds % PeerProber.ATTEMPTS == 0) {
+        gossip.send(each.member, new HealthPacket.Ping());
+      }
+    });
     prober.runRound(now);
   }
 

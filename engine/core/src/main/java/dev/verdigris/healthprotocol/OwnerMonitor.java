@@ -621,12 +621,11 @@ final class OwnerMonitor implements Sweep.Owners {
       owner
           .status
           .exceptions()
-          .forEach(
-              (id, verdict) ->
-                  check(
-                      (verdict != Verdict.UNSUPERVISED && verdict != Verdict.LAST_KNOWN)
-                          || directory.isPassing(owner.actor, id),
-                      "peers never bring in an instance that its owner reported as critical"));
+          .forEach((id, verdict) ->
+              check(
+                  (verdict != Verdict.UNSUPERVISED && verdict != Verdict.LAST_KNOWN)
+                      || directory.isPassing(owner.actor, id),
+                  "peers never bring in an instance that its owner reported as critical"));
       Outage outage = owner.outage;
       if (outage == null) {
         check(

@@ -37,12 +37,11 @@ record RebootTracker(Ring ring, Gossip gossip, ProbeAssigner assigner) {
   private void releaseUntestable(Owner owner) {
     InstanceDirectory directory = assigner.directory();
     var ids = new TreeSet<>(unconfirmed(owner));
-    ids.removeIf(
-        id ->
-            id.equals(HOST)
-                || !directory.followsHost(owner.actor, id)
-                || !directory.mayOutliveOwner(owner.actor, id)
-                || !assigner.isProbeable(owner, id));
+    ids.removeIf(id ->
+        id.equals(HOST)
+            || !directory.followsHost(owner.actor, id)
+            || !directory.mayOutliveOwner(owner.actor, id)
+            || !assigner.isProbeable(owner, id));
     setUnconfirmed(owner, ids);
   }
 

@@ -85,13 +85,12 @@ final class RecoveryBarriers {
   }
 
   void tick() {
-    barriers.forEach(
-        (forked, barrier) -> {
-          if (barrier.isWanted && !forks.isRecovering(forked)) {
-            barrier.isWanted = false;
-            advance(forked, barrier);
-          }
-        });
+    barriers.forEach((forked, barrier) -> {
+      if (barrier.isWanted && !forks.isRecovering(forked)) {
+        barrier.isWanted = false;
+        advance(forked, barrier);
+      }
+    });
   }
 
   private void advance(ActorId forked, Barrier barrier) {

@@ -116,9 +116,8 @@ final class ReplicaWait {
         shares.computeIfAbsent(relay.address(), _ -> new ArrayList<>()).add(peer.actor());
       }
     }
-    shares.forEach(
-        (relay, members) ->
-            sender.send(relay, new ProgressBody.IndirectAckRequest(position(), members)));
+    shares.forEach((relay, members) ->
+        sender.send(relay, new ProgressBody.IndirectAckRequest(position(), members)));
   }
 
   /// @param address null if a relay has forwarded the confirmation

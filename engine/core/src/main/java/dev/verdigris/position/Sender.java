@@ -43,16 +43,15 @@ final class Sender {
 
   private void pack(
       Map<NodeAddress, List<Position>> queued, Function<List<Position>, ProgressBody> body) {
-    queued.forEach(
-        (to, positions) -> {
-          for (int from = 0; from < positions.size(); from += ProgressBody.POSITIONS_MAX) {
-            send(
-                to,
-                body.apply(
-                    positions.subList(
-                        from, Math.min(positions.size(), from + ProgressBody.POSITIONS_MAX))));
-          }
-        });
+    queued.forEach((to, positions) -> {
+      for (int from = 0; from < positions.size(); from += ProgressBody.POSITIONS_MAX) {
+        send(
+            to,
+            body.apply(
+                positions.subList(
+                    from, Math.min(positions.size(), from + ProgressBody.POSITIONS_MAX))));
+      }
+    });
     queued.clear();
   }
 }

@@ -55,13 +55,12 @@ public final class AbsentMembers {
         inUse.add(member.address());
       }
     }
-    members.replaceAll(
-        (actor, absence) -> {
-          boolean isGone =
-              absence.isExpired() || removals.isRemoved(actor) || inUse.contains(absence.address());
-          return new Absence(
-              absence.address(), isGone ? Absence.EXPIRED : absence.duration().plus(elapsed));
-        });
+    members.replaceAll((actor, absence) -> {
+      boolean isGone =
+          absence.isExpired() || removals.isRemoved(actor) || inUse.contains(absence.address());
+      return new Absence(
+          absence.address(), isGone ? Absence.EXPIRED : absence.duration().plus(elapsed));
+    });
     members.putAll(live);
     applyLimits(known);
   }

@@ -105,11 +105,10 @@ final class ReachabilityTracker {
   void forgetOutdated(Predicate<NodeAddress> isAlive, Moment now) {
     failures
         .values()
-        .removeIf(
-            failure ->
-                failure.address != null
-                    && now.since(failure.latest).compareTo(REPORT_DELAY) >= 0
-                    && isAlive.test(failure.address));
+        .removeIf(failure ->
+            failure.address != null
+                && now.since(failure.latest).compareTo(REPORT_DELAY) >= 0
+                && isAlive.test(failure.address));
   }
 
   /// Records the result of resolving the bootstrap peers.
@@ -129,13 +128,12 @@ final class ReachabilityTracker {
         targets.stream().map(NodeAddress::toString).collect(Collectors.toCollection(TreeSet::new));
     connected.retainAll(bootstrapTargets);
     hasNewConnection = false;
-    unresolved.forEach(
-        (name, reason) -> {
-          Failure failure = recordFailure(name, null, reason, now);
-          if (isDue(failure, now)) {
-            report(name, failure, now, out);
-          }
-        });
+    unresolved.forEach((name, reason) -> {
+      Failure failure = recordFailure(name, null, reason, now);
+      if (isDue(failure, now)) {
+        report(name, failure, now, out);
+      }
+    });
   }
 
   /// Reports isolation if a report is due. Call this on every bootstrap attempt.
@@ -182,14 +180,13 @@ final class ReachabilityTracker {
   List<UnreachableTarget> unreachableTargets(
       Predicate<NodeAddress> isExpected, Set<NodeAddress> retired, Moment now) {
     var view = new ArrayList<UnreachableTarget>();
-    failures.forEach(
-        (target, failure) -> {
-          if (failure.address == null
-              || (!retired.contains(failure.address)
-                  && (bootstrapTargets.contains(target) || isExpected.test(failure.address)))) {
-            view.add(new UnreachableTarget(target, failure.reason, now.since(failure.since)));
-          }
-        });
+    failures.forEach((target, failure) -> {
+      if (failure.address == null
+          || (!retired.contains(failure.address)
+              && (bootstrapTargets.contains(target) || isExpected.test(failure.address)))) {
+        view.add(new UnreachableTarget(target, failure.reason, now.since(failure.since)));
+      }
+    });
     view.sort(Comparator.comparing(UnreachableTarget::duration).reversed());
     return view;
   }

@@ -48,12 +48,11 @@ final class AdvertisedSyncState {
     for (boolean isTail : List.of(true, false)) {
       stored
           .actors()
-          .forEach(
-              (actor, versions) -> {
-                if ((actor.compareTo(self) >= 0) == isTail) {
-                  builder.add(actor, versions);
-                }
-              });
+          .forEach((actor, versions) -> {
+            if ((actor.compareTo(self) >= 0) == isTail) {
+              builder.add(actor, versions);
+            }
+          });
     }
     return new SyncState(builder.advertised);
   }

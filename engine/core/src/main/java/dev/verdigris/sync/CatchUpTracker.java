@@ -212,17 +212,16 @@ public final class CatchUpTracker {
     var target = new TreeMap<ActorId, RangeSet>();
     state
         .actors()
-        .forEach(
-            (actor, versions) -> {
-              RangeSet missing =
-                  versions.completeVersions().minus(localState.get(actor).completeVersions());
-              if (keepsTarget) {
-                missing = missing.intersect(progress.missing.getOrDefault(actor, RangeSet.EMPTY));
-              }
-              if (!missing.isEmpty()) {
-                target.put(actor, missing);
-              }
-            });
+        .forEach((actor, versions) -> {
+          RangeSet missing =
+              versions.completeVersions().minus(localState.get(actor).completeVersions());
+          if (keepsTarget) {
+            missing = missing.intersect(progress.missing.getOrDefault(actor, RangeSet.EMPTY));
+          }
+          if (!missing.isEmpty()) {
+            target.put(actor, missing);
+          }
+        });
     progress.missing.clear();
     progress.missing.putAll(target);
     progress.hasMore = !isComplete;
@@ -317,12 +316,11 @@ public final class CatchUpTracker {
     needsEvaluation = false;
     updateMembers(peers.get(), now);
     awaited.clear();
-    met.forEach(
-        (peer, progress) -> {
-          if (progress.isBehind()) {
-            awaited.add(peer);
-          }
-        });
+    met.forEach((peer, progress) -> {
+      if (progress.isBehind()) {
+        awaited.add(peer);
+      }
+    });
     boolean isBehind = !awaited.isEmpty();
     boolean isOverdue = now.since(waitingSince).compareTo(timeout) >= 0;
     boolean hasAuthority = met.values().stream().anyMatch(progress -> progress.isAuthoritative);

@@ -237,12 +237,11 @@ public final class LagTracker {
   public LagView view(Moment now) {
     expireReports(now);
     var actors = new TreeMap<ActorId, LagView.OfActor>();
-    behind.forEach(
-        (actor, entry) -> {
-          if (!isLost(entry)) {
-            actors.put(actor, new LagView.OfActor(actor, missing(actor, entry), age(entry, now)));
-          }
-        });
+    behind.forEach((actor, entry) -> {
+      if (!isLost(entry)) {
+        actors.put(actor, new LagView.OfActor(actor, missing(actor, entry), age(entry, now)));
+      }
+    });
     if (overwritten instanceof Overwritten(var actor, var knownSince)) {
       actors.merge(
           actor,
@@ -268,14 +267,13 @@ public final class LagTracker {
   private void expireReports(Moment now) {
     behind
         .entrySet()
-        .removeIf(
-            entry -> {
-              ActorLag actorLag = entry.getValue();
-              if (now.since(actorLag.reportedAt).compareTo(REPORT_TTL) <= 0) {
-                return false;
-              }
-              actorLag.reportedHead = DbVersion.ZERO;
-              return versionVector.get(entry.getKey()).isComplete();
-            });
+        .removeIf(entry -> {
+          ActorLag actorLag = entry.getValue();
+          if (now.since(actorLag.reportedAt).compareTo(REPORT_TTL) <= 0) {
+            return false;
+          }
+          actorLag.reportedHead = DbVersion.ZERO;
+          return versionVector.get(entry.getKey()).isComplete();
+        });
   }
 }

@@ -55,27 +55,23 @@ public final class Needs {
       ActorId actor, ActorVersions local, ActorVersions remote, List<Need> needs) {
     local
         .partials()
-        .forEach(
-            (version, partial) -> {
-              if (remote.contains(version)) {
-                needs.add(new Need.Part(actor, version, partial.missing()));
-              }
-            });
+        .forEach((version, partial) -> {
+          if (remote.contains(version)) {
+            needs.add(new Need.Part(actor, version, partial.missing()));
+          }
+        });
     remote
         .partials()
-        .forEach(
-            (version, partial) -> {
-              if (!local.contains(version)) {
-                PartialVersion known = local.partials().get(version);
-                RangeSet useful =
-                    known == null
-                        ? partial.received()
-                        : partial.received().intersect(known.missing());
-                if (!useful.isEmpty()) {
-                  needs.add(new Need.Part(actor, version, useful));
-                }
-              }
-            });
+        .forEach((version, partial) -> {
+          if (!local.contains(version)) {
+            PartialVersion known = local.partials().get(version);
+            RangeSet useful =
+                known == null ? partial.received() : partial.received().intersect(known.missing());
+            if (!useful.isEmpty()) {
+              needs.add(new Need.Part(actor, version, useful));
+            }
+          }
+        });
   }
 
   /// Splits long version ranges into pieces of at most `versionsMax`, so that several peers can

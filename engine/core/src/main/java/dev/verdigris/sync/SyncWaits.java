@@ -42,9 +42,8 @@ final class SyncWaits {
     if (waits.values().stream()
         .anyMatch(wait -> wait.needsAnotherRound() && haveFinishedBefore.test(wait.end()))) {
       var renewed = new Wait(round.get(), false);
-      waits.replaceAll(
-          (_, wait) ->
-              wait.needsAnotherRound() && haveFinishedBefore.test(wait.end()) ? renewed : wait);
+      waits.replaceAll((_, wait) ->
+          wait.needsAnotherRound() && haveFinishedBefore.test(wait.end()) ? renewed : wait);
     }
     for (var iterator = waits.entrySet().iterator(); iterator.hasNext(); ) {
       var entry = iterator.next();

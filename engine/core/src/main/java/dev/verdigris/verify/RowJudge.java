@@ -68,13 +68,12 @@ final class RowJudge {
         && copy.row().causalLength() < top
         && (copy.row().isAlive() || top % 2 != 0)
         && leaders.stream()
-            .allMatch(
-                leader -> {
-                  Stamp theirs = leader.row().sentinel();
-                  return theirs != null
-                      && copy.claims(theirs)
-                      && (own.equals(theirs) || copy.wroteLater(own, leader, theirs));
-                });
+            .allMatch(leader -> {
+              Stamp theirs = leader.row().sentinel();
+              return theirs != null
+                  && copy.claims(theirs)
+                  && (own.equals(theirs) || copy.wroteLater(own, leader, theirs));
+            });
   }
 
   /// The counters of one actor's writes never decrease, so one of the two clocks must be wrong.
@@ -131,13 +130,12 @@ final class RowJudge {
   /// Returns whether replacing the subject's row with the leaders' would take back no write.
   private boolean leadersHaveEveryCell() {
     return row.cells().entrySet().stream()
-        .allMatch(
-            own -> {
-              CellState right = elect(own.getKey());
-              return right != null
-                  && right.columnVersion() >= own.getValue().columnVersion()
-                  && subject.claims(right.stamp());
-            });
+        .allMatch(own -> {
+          CellState right = elect(own.getKey());
+          return right != null
+              && right.columnVersion() >= own.getValue().columnVersion()
+              && subject.claims(right.stamp());
+        });
   }
 
   private Verdict applyDeletion(Kind kind) {

@@ -67,15 +67,14 @@ public final class Verification {
     var request = new VerifyRequest.ListTables();
     VerifyResponse local = replicas.ask(replicas.self(), request);
     askPeers(request)
-        .forEach(
-            (peer, response) -> {
-              try {
-                tables.addAll(expect(VerifyResponse.TableList.class, local).tables());
-                tables.addAll(expect(VerifyResponse.TableList.class, response).tables());
-              } catch (RequestFailedException failure) {
-                statuses.put(peer, failure.status());
-              }
-            });
+        .forEach((peer, response) -> {
+          try {
+            tables.addAll(expect(VerifyResponse.TableList.class, local).tables());
+            tables.addAll(expect(VerifyResponse.TableList.class, response).tables());
+          } catch (RequestFailedException failure) {
+            statuses.put(peer, failure.status());
+          }
+        });
     return List.copyOf(tables);
   }
 

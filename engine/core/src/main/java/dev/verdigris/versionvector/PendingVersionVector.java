@@ -114,9 +114,8 @@ public final class PendingVersionVector {
   /// Returns the changes to persist: one delta per changed actor, ordered by actor ID.
   public List<VersionVectorDelta> deltas() {
     var deltas = new ArrayList<VersionVectorDelta>(changed.size());
-    changed.forEach(
-        (actor, after) ->
-            deltas.add(VersionVectorDelta.between(actor, committed.get(actor), after)));
+    changed.forEach((actor, after) ->
+        deltas.add(VersionVectorDelta.between(actor, committed.get(actor), after)));
     return deltas;
   }
 

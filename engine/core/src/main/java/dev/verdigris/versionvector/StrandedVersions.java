@@ -53,9 +53,8 @@ final class StrandedVersions {
       return false;
     }
     Dependencies shared =
-        versions.map(
-            (actor, listed) ->
-                actor.equals(self) ? RangeSet.EMPTY : listed.intersect(offered.apply(actor)));
+        versions.map((actor, listed) ->
+            actor.equals(self) ? RangeSet.EMPTY : listed.intersect(offered.apply(actor)));
     if (stored.containsAll(shared)) {
       repairing =
           shared.map(

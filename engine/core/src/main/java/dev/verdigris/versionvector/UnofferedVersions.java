@@ -55,8 +55,7 @@ final class UnofferedVersions {
 
   private static Dependencies without(
       Dependencies versions, SortedMap<ActorId, ActorVersions> state) {
-    return versions.map(
-        (actor, listed) ->
-            listed.minus(state.getOrDefault(actor, ActorVersions.EMPTY).completeVersions()));
+    return versions.map((actor, listed) ->
+        listed.minus(state.getOrDefault(actor, ActorVersions.EMPTY).completeVersions()));
   }
 }

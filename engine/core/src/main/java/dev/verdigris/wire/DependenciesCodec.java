@@ -44,11 +44,10 @@ public final class DependenciesCodec {
     out.varint(dependencies.versions().size());
     dependencies
         .versions()
-        .forEach(
-            (actor, versions) -> {
-              SwimCodec.writeActor(out, actor);
-              SyncStateCodec.writeRanges(out, versions);
-            });
+        .forEach((actor, versions) -> {
+          SwimCodec.writeActor(out, actor);
+          SyncStateCodec.writeRanges(out, versions);
+        });
   }
 
   static Dependencies read(WireReader in) throws MalformedMessageException {

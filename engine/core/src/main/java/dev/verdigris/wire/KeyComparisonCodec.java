@@ -44,12 +44,11 @@ final class KeyComparisonCodec {
     out.varint(lengths.byTable().size());
     lengths
         .byTable()
-        .forEach(
-            (table, length) -> {
-              out.lengthAndBytes(
-                  table.getBytes(StandardCharsets.UTF_8), WireFormat.NAME_BYTES_MAX, "name bytes");
-              out.counter(length, "causal length");
-            });
+        .forEach((table, length) -> {
+          out.lengthAndBytes(
+              table.getBytes(StandardCharsets.UTF_8), WireFormat.NAME_BYTES_MAX, "name bytes");
+          out.counter(length, "causal length");
+        });
   }
 
   static InitialLengths readLengths(WireReader in) throws MalformedMessageException {

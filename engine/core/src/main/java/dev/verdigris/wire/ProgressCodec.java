@@ -50,11 +50,10 @@ final class ProgressCodec {
         SwimCodec.writeActor(out, forked);
         out.counter(contested, "contested versions");
         out.count(stored.size(), WireFormat.ACTORS_PER_STATE_MAX, "actors");
-        stored.forEach(
-            (actor, version) -> {
-              SwimCodec.writeActor(out, actor);
-              out.counter(version, "version");
-            });
+        stored.forEach((actor, version) -> {
+          SwimCodec.writeActor(out, actor);
+          out.counter(version, "version");
+        });
       }
     }
     return out.toBytes();

@@ -48,13 +48,12 @@ final class RowStateCodec {
     }
     out.varint(row.cells().size());
     row.cells()
-        .forEach(
-            (column, cell) -> {
-              out.varint(names.numberOf(column));
-              out.counter(cell.columnVersion(), "column version");
-              writeStamp(out, actors, cell.stamp());
-              ValueCodec.write(out, cell.value());
-            });
+        .forEach((column, cell) -> {
+          out.varint(names.numberOf(column));
+          out.counter(cell.columnVersion(), "column version");
+          writeStamp(out, actors, cell.stamp());
+          ValueCodec.write(out, cell.value());
+        });
     out.varint(row.positions().size());
     for (LogPosition position : row.positions()) {
       writeStamp(out, actors, position.stamp());

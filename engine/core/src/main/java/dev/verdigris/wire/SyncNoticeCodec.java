@@ -43,13 +43,12 @@ final class SyncNoticeCodec {
     message
         .removals()
         .entries()
-        .forEach(
-            (actor, entry) -> {
-              SwimCodec.writeActor(out, actor);
-              // A peer may have sent the largest counter, which a later entry then exceeds.
-              out.counter(Math.min(entry.at(), WireFormat.COUNTER_MAX), "removal time");
-              out.u8(entry.isRemoved() ? 1 : 0);
-            });
+        .forEach((actor, entry) -> {
+          SwimCodec.writeActor(out, actor);
+          // A peer may have sent the largest counter, which a later entry then exceeds.
+          out.counter(Math.min(entry.at(), WireFormat.COUNTER_MAX), "removal time");
+          out.u8(entry.isRemoved() ? 1 : 0);
+        });
   }
 
   static SyncMessage.Removals readRemovals(WireReader in) throws MalformedMessageException {
@@ -104,11 +103,10 @@ final class SyncNoticeCodec {
     message
         .horizon()
         .entries()
-        .forEach(
-            entry -> {
-              SwimCodec.writeActor(out, entry.actor());
-              out.counter(entry.version(), "version");
-            });
+        .forEach(entry -> {
+          SwimCodec.writeActor(out, entry.actor());
+          out.counter(entry.version(), "version");
+        });
   }
 
   static SyncMessage.Horizon readHorizon(WireReader in) throws MalformedMessageException {

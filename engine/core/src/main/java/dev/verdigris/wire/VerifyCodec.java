@@ -120,11 +120,10 @@ public final class VerifyCodec {
       case VerifyResponse.RowHashes(var hashes) -> {
         out.u8(ROW_HASHES);
         out.count(hashes.size(), 2 * VerifyRequest.SCAN_ROWS_MAX, "row hashes");
-        hashes.forEach(
-            (key, hash) -> {
-              RowStateCodec.writeKey(out, key);
-              out.fixed64(hash);
-            });
+        hashes.forEach((key, hash) -> {
+          RowStateCodec.writeKey(out, key);
+          out.fixed64(hash);
+        });
       }
       case VerifyResponse.Rows(
               var versions,
@@ -366,11 +365,10 @@ public final class VerifyCodec {
     out.count(versions.byActor().size(), WireFormat.ACTORS_PER_STATE_MAX, "actors");
     versions
         .byActor()
-        .forEach(
-            (actor, merged) -> {
-              SwimCodec.writeActor(out, actor);
-              SyncStateCodec.writeRanges(out, merged);
-            });
+        .forEach((actor, merged) -> {
+          SwimCodec.writeActor(out, actor);
+          SyncStateCodec.writeRanges(out, merged);
+        });
   }
 
   private static MergedVersions readVersions(WireReader in) throws MalformedMessageException {

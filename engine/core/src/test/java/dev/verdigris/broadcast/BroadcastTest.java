@@ -232,14 +232,13 @@ class BroadcastTest {
     flush(broadcast, peers(1));
     assertThat(sends())
         .hasSizeGreaterThan(2)
-        .allSatisfy(
-            send ->
-                assertThat(
-                        ((Message.Push) send.message())
-                            .rumors().stream()
-                                .mapToLong(rumor -> rumor.changeset().estimatedBytes())
-                                .sum())
-                    .isLessThanOrEqualTo(64L << 10));
+        .allSatisfy(send ->
+            assertThat(
+                    ((Message.Push) send.message())
+                        .rumors().stream()
+                            .mapToLong(rumor -> rumor.changeset().estimatedBytes())
+                            .sum())
+                .isLessThanOrEqualTo(64L << 10));
     assertThat(rumors()).hasSize(20);
   }
 

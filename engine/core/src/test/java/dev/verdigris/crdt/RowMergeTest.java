@@ -174,12 +174,11 @@ class RowMergeTest {
       String expected = merged(written);
       for (int i = 0; i < 5; i++) {
         var delivered = new ArrayList<>(written);
-        written.forEach(
-            one -> {
-              if (random.nextBoolean()) {
-                delivered.add(one);
-              }
-            });
+        written.forEach(one -> {
+          if (random.nextBoolean()) {
+            delivered.add(one);
+          }
+        });
         Collections.shuffle(delivered, random);
         assertThat(merged(delivered)).as("seed %d", seed).isEqualTo(expected);
       }

@@ -102,15 +102,14 @@ final class DeletionModel {
     Map<State, String> frontier = Map.of(syncAll(insertOrDelete(start, 0, 0)), "");
     for (int step = 0; step < steps; step++) {
       var next = new LinkedHashMap<State, String>();
-      frontier.forEach(
-          (state, path) ->
-              forEachStep(
-                  state,
-                  (name, after) -> {
-                    if (known.add(after)) {
-                      next.put(after, path + "; " + name);
-                    }
-                  }));
+      frontier.forEach((state, path) ->
+          forEachStep(
+              state,
+              (name, after) -> {
+                if (known.add(after)) {
+                  next.put(after, path + "; " + name);
+                }
+              }));
       for (Map.Entry<State, String> each : next.entrySet()) {
         Optional<String> violation = check(each.getKey());
         if (violation.isPresent()) {

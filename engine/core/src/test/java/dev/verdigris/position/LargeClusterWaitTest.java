@@ -44,13 +44,12 @@ class LargeClusterWaitTest {
 
   private static final List<Identity> MEMBERS =
       IntStream.range(0, SIZE)
-          .mapToObj(
-              i ->
-                  new Identity(
-                      new ActorId(1, i),
-                      NodeAddress.of(new byte[] {127, 0, 0, 1}, i + 1),
-                      new Timestamp(1),
-                      ClusterId.DEFAULT))
+          .mapToObj(i ->
+              new Identity(
+                  new ActorId(1, i),
+                  NodeAddress.of(new byte[] {127, 0, 0, 1}, i + 1),
+                  new Timestamp(1),
+                  ClusterId.DEFAULT))
           .toList();
   private static final Position WRITE = new Position(MEMBERS.getFirst().actor(), 100, 1);
 
@@ -173,11 +172,10 @@ class LargeClusterWaitTest {
         Node to = nodes.get(address.port() - 1);
         dialed.add(to.index);
         if (!isCut.test(index, to.index)) {
-          inFlight.add(
-              () -> {
-                to.waits.onMessage(message.sender(), message.body(), to::perform);
-                to.waits.flush(to::perform);
-              });
+          inFlight.add(() -> {
+            to.waits.onMessage(message.sender(), message.body(), to::perform);
+            to.waits.flush(to::perform);
+          });
         }
       }
     }

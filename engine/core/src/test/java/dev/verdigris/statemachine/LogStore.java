@@ -55,11 +55,8 @@ final class LogStore {
 
   /// Adds actors whose versions have all been overwritten.
   void addCleared(SortedMap<ActorId, ActorVersions> actors) {
-    actors.forEach(
-        (actor, versions) ->
-            apply(
-                List.of(
-                    new Changeset.Cleared(actor, VersionRange.of(1, versions.head().value())))));
+    actors.forEach((actor, versions) ->
+        apply(List.of(new Changeset.Cleared(actor, VersionRange.of(1, versions.head().value())))));
   }
 
   ActorVersions localVersions() {
@@ -189,18 +186,16 @@ final class LogStore {
   /// Checks the central invariant: every version that the version vector claims is stored.
   boolean storesAllClaimedVersions() {
     return versionVector.snapshot().entrySet().stream()
-        .allMatch(
-            entry ->
-                entry.getValue().completeVersions().ranges().stream()
-                    .allMatch(
-                        range -> {
-                          for (long version = range.first(); version <= range.last(); version++) {
-                            Rows rows = merged.get(new Key(entry.getKey(), new DbVersion(version)));
-                            if (rows == null || rows.rows().size() != rows.lastSeq().value() + 1) {
-                              return false;
-                            }
-                          }
-                          return true;
-                        }));
+        .allMatch(entry ->
+            entry.getValue().completeVersions().ranges().stream()
+                .allMatch(range -> {
+                  for (long version = range.first(); version <= range.last(); version++) {
+                    Rows rows = merged.get(new Key(entry.getKey(), new DbVersion(version)));
+                    if (rows == null || rows.rows().size() != rows.lastSeq().value() + 1) {
+                      return false;
+                    }
+                  }
+                  return true;
+                }));
   }
 }

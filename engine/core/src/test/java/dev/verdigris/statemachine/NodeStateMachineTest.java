@@ -138,9 +138,8 @@ class NodeStateMachineTest {
     assertThat(effects)
         .filteredOn(Effect.OpenSync.class::isInstance)
         .isNotEmpty()
-        .allMatch(
-            each ->
-                each instanceof Effect.OpenSync(_, _, var start) && start.epochDigest() != null);
+        .allMatch(each ->
+            each instanceof Effect.OpenSync(_, _, var start) && start.epochDigest() != null);
   }
 
   @ParameterizedTest

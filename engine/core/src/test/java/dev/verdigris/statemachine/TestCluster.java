@@ -166,12 +166,11 @@ final class TestCluster {
         case Effect.Apply(var batch, _, _, _, _) ->
             schedule(
                 Duration.ofMillis(1),
-                unlessRestarted(
-                    () ->
-                        feed(
-                            appliesFail
-                                ? new Input.ApplyFailed()
-                                : new Input.Applied(store.apply(batch)))));
+                unlessRestarted(() ->
+                    feed(
+                        appliesFail
+                            ? new Input.ApplyFailed()
+                            : new Input.Applied(store.apply(batch)))));
         case Effect.OpenSync(var id, var to, var first) ->
             new Stream(this, id, hosts.get((int) to.low()), first);
         case Effect.SendSync(var id, var message) -> {
@@ -232,17 +231,16 @@ final class TestCluster {
     private void serve(SyncId id, List<Need> needs) {
       schedule(
           Duration.ofMillis(1),
-          unlessRestarted(
-              () -> {
-                Stream stream = streams.get(id);
-                if (stream != null) {
-                  store
-                      .read(needs)
-                      .forEach(changeset -> stream.send(this, new SyncMessage.Changes(changeset)));
-                  stream.send(this, new SyncMessage.RequestDone());
-                  feed(new Input.SyncServed(id));
-                }
-              }));
+          unlessRestarted(() -> {
+            Stream stream = streams.get(id);
+            if (stream != null) {
+              store
+                  .read(needs)
+                  .forEach(changeset -> stream.send(this, new SyncMessage.Changes(changeset)));
+              stream.send(this, new SyncMessage.RequestDone());
+              feed(new Input.SyncServed(id));
+            }
+          }));
     }
   }
 
@@ -316,12 +314,11 @@ final class TestCluster {
       boolean closes = input instanceof Input.SyncClosed;
       schedule(
           at.since(now),
-          to.unlessRestarted(
-              () -> {
-                if (closes ? to.streams.remove(id, this) : to.streams.get(id) == this) {
-                  to.feed(input);
-                }
-              }));
+          to.unlessRestarted(() -> {
+            if (closes ? to.streams.remove(id, this) : to.streams.get(id) == this) {
+              to.feed(input);
+            }
+          }));
     }
 
     void end(Host by, SyncEnd end) {

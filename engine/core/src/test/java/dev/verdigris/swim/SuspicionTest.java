@@ -34,10 +34,9 @@ class SuspicionTest extends SwimFixture {
         .isEqualTo(CONFIG.suspecting().minTimeout());
     assertThat(sent())
         .isNotEmpty()
-        .allMatch(
-            packet ->
-                packet.to().equals(BOB.actor())
-                    && packet.updates().getFirst().equals(suspect(BOB, 0, ANN)));
+        .allMatch(packet ->
+            packet.to().equals(BOB.actor())
+                && packet.updates().getFirst().equals(suspect(BOB, 0, ANN)));
 
     advance(CONFIG.suspecting().minTimeout());
     fire(new TimerKey.Suspicion(BOB.actor()));

@@ -235,15 +235,13 @@ final class SwimCluster {
     var clock = new HybridClock(() -> EPOCH_NANOS + now);
     List<PersistedMember> all =
         hosts.stream()
-            .map(
-                host ->
-                    new PersistedMember(
-                        new MemberUpdate(
-                            new Identity(
-                                actor(host.index), host.address, clock.now(), host.cluster),
-                            0,
-                            Liveness.ALIVE),
-                        null))
+            .map(host ->
+                new PersistedMember(
+                    new MemberUpdate(
+                        new Identity(actor(host.index), host.address, clock.now(), host.cluster),
+                        0,
+                        Liveness.ALIVE),
+                    null))
             .toList();
     for (Host host : hosts) {
       host.swim =
@@ -281,13 +279,10 @@ final class SwimCluster {
     Host host = hosts.get(index);
     return hosts.stream()
         .filter(other -> other.swim != null && other != host)
-        .allMatch(
-            other ->
-                other.swim().peers().stream()
-                    .anyMatch(
-                        peer ->
-                            peer.actor().equals(actor(index))
-                                && peer.address().equals(host.address)));
+        .allMatch(other ->
+            other.swim().peers().stream()
+                .anyMatch(peer ->
+                    peer.actor().equals(actor(index)) && peer.address().equals(host.address)));
   }
 
   /// Kills the process and its timers, but keeps its persisted members.
@@ -410,9 +405,8 @@ final class SwimCluster {
   boolean isRemovedFromAllPeers(int index) {
     return hosts.stream()
         .filter(host -> host.swim != null && host.index != index)
-        .allMatch(
-            host ->
-                host.swim().peers().stream().noneMatch(peer -> peer.actor().equals(actor(index))));
+        .allMatch(host ->
+            host.swim().peers().stream().noneMatch(peer -> peer.actor().equals(actor(index))));
   }
 
   <E extends Event> List<E> eventsOf(Class<E> kind) {

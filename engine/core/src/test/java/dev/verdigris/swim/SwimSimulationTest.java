@@ -128,11 +128,10 @@ class SwimSimulationTest {
         assertThat(cluster.hasConverged()).as(cluster.context()).isTrue();
         assertThat(cluster.events)
             .as("%d of %d nodes were cut off %s", minority, size, cluster.context())
-            .noneMatch(
-                seen ->
-                    seen.event() instanceof Event.MemberDown down
-                        && seen.at() >= minority
-                        && SwimCluster.indexOf(down.member().actor()) >= minority);
+            .noneMatch(seen ->
+                seen.event() instanceof Event.MemberDown down
+                    && seen.at() >= minority
+                    && SwimCluster.indexOf(down.member().actor()) >= minority);
       }
     }
   }
@@ -154,11 +153,10 @@ class SwimSimulationTest {
       assertThat(cluster.hasConverged()).as(context).isTrue();
       assertThat(
               cluster.events.stream()
-                  .filter(
-                      seen ->
-                          seen.event() instanceof Event.MemberDown down
-                              && seen.at() >= minority
-                              && SwimCluster.indexOf(down.member().actor()) >= minority)
+                  .filter(seen ->
+                      seen.event() instanceof Event.MemberDown down
+                          && seen.at() >= minority
+                          && SwimCluster.indexOf(down.member().actor()) >= minority)
                   .count())
           .as(context)
           .isZero();

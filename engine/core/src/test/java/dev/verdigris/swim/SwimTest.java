@@ -378,10 +378,9 @@ class SwimTest extends SwimFixture {
 
     assertThat(sent())
         .singleElement()
-        .matches(
-            packet ->
-                packet.body() instanceof SwimBody.YouAreDown
-                    && packet.updates().equals(List.of(down(BOB, 0))));
+        .matches(packet ->
+            packet.body() instanceof SwimBody.YouAreDown
+                && packet.updates().equals(List.of(down(BOB, 0))));
     assertThat(swim.members()).extracting(MemberView::identity).containsExactly(BOB, CYN);
   }
 

@@ -31,9 +31,8 @@ class NeedsTest {
   private static ActorVersions actorVersions(
       long head, RangeSet gaps, Map<Long, RangeSet> partials) {
     var parts = new TreeMap<DbVersion, PartialVersion>();
-    partials.forEach(
-        (version, stored) ->
-            parts.put(new DbVersion(version), new PartialVersion(stored, new Seq(LAST_SEQ))));
+    partials.forEach((version, stored) ->
+        parts.put(new DbVersion(version), new PartialVersion(stored, new Seq(LAST_SEQ))));
     return new ActorVersions(new DbVersion(head), gaps, parts);
   }
 

@@ -126,10 +126,8 @@ class SyncClientTest {
 
   private Duration nextRound() {
     return effects.stream()
-        .filter(
-            effect ->
-                effect instanceof Effect.StartTimer timer
-                    && timer.key() instanceof TimerKey.SyncRound)
+        .filter(effect ->
+            effect instanceof Effect.StartTimer timer && timer.key() instanceof TimerKey.SyncRound)
         .map(effect -> ((Effect.StartTimer) effect).after())
         .findFirst()
         .orElseThrow();
@@ -331,9 +329,8 @@ class SyncClientTest {
 
   private List<Event> historyLostEvents() {
     return effects.stream()
-        .filter(
-            effect ->
-                effect instanceof Effect.EmitEvent(var event) && event instanceof Event.HistoryLost)
+        .filter(effect ->
+            effect instanceof Effect.EmitEvent(var event) && event instanceof Event.HistoryLost)
         .map(effect -> ((Effect.EmitEvent) effect).event())
         .toList();
   }

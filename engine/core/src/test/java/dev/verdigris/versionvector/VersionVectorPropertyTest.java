@@ -121,12 +121,11 @@ class VersionVectorPropertyTest {
         }
       }
     }
-    parts.forEach(
-        (version, partial) -> {
-          if (partial.missing().isEmpty()) {
-            whole.add(version.value());
-          }
-        });
+    parts.forEach((version, partial) -> {
+      if (partial.missing().isEmpty()) {
+        whole.add(version.value());
+      }
+    });
     parts.keySet().removeIf(version -> whole.contains(version.value()));
     RangeSet gaps = RangeSet.EMPTY;
     for (long version = 1; version <= head; version++) {

@@ -53,25 +53,22 @@ class HostileBytesTest {
   private static List<Sample> golden() {
     var samples = new ArrayList<Sample>();
     GoldenMessages.messages()
-        .forEach(
-            (name, message) ->
-                samples.add(
-                    new Sample(
-                        name, MessageCodec.encode(message), HostileBytesTest::roundTripMessage)));
+        .forEach((name, message) ->
+            samples.add(
+                new Sample(
+                    name, MessageCodec.encode(message), HostileBytesTest::roundTripMessage)));
     GoldenMessages.syncMessages()
-        .forEach(
-            (name, message) ->
-                samples.add(
-                    new Sample(
-                        name, SyncCodec.encode(message), HostileBytesTest::roundTripSyncMessage)));
+        .forEach((name, message) ->
+            samples.add(
+                new Sample(
+                    name, SyncCodec.encode(message), HostileBytesTest::roundTripSyncMessage)));
     GoldenMessages.storedChanges()
-        .forEach(
-            (name, changes) ->
-                samples.add(
-                    new Sample(
-                        name,
-                        ChangesetCodec.encode(changes),
-                        HostileBytesTest::roundTripStoredChanges)));
+        .forEach((name, changes) ->
+            samples.add(
+                new Sample(
+                    name,
+                    ChangesetCodec.encode(changes),
+                    HostileBytesTest::roundTripStoredChanges)));
     return samples;
   }
 

@@ -112,34 +112,33 @@ class NewerSenderTest {
   void skipsNewUpdateFieldsAndUnknownLiveness() throws MalformedMessageException {
     var known = new MemberUpdate(GoldenMessages.NODE_B, 4, Liveness.SUSPECT);
     byte[] frame =
-        frame(
-            out -> {
-              writePacketThroughBody(
-                  out,
-                  body -> {
-                    body.u8(9);
-                    section(body, _ -> {});
-                  });
-              out.varint(2);
-              // An update with an unknown liveness value, then one that only has extra fields.
-              section(
-                  out,
-                  update -> {
-                    update.raw(identityBytes());
-                    update.varint(3);
-                    update.u8(FUTURE_KIND);
-                  });
-              section(
-                  out,
-                  update -> {
-                    update.raw(identityBytes());
-                    update.varint(4);
-                    update.u8(2);
-                    update.varint(0); // accusers
-                    update.varint(0); // zone
-                  });
-              out.varint(0); // locality updates
-            });
+        frame(out -> {
+          writePacketThroughBody(
+              out,
+              body -> {
+                body.u8(9);
+                section(body, _ -> {});
+              });
+          out.varint(2);
+          // An update with an unknown liveness value, then one that only has extra fields.
+          section(
+              out,
+              update -> {
+                update.raw(identityBytes());
+                update.varint(3);
+                update.u8(FUTURE_KIND);
+              });
+          section(
+              out,
+              update -> {
+                update.raw(identityBytes());
+                update.varint(4);
+                update.u8(2);
+                update.varint(0); // accusers
+                update.varint(0); // zone
+              });
+          out.varint(0); // locality updates
+        });
     var packet = known(frame);
     assertThat(packet.skipped()).isEqualTo(1);
     assertThat(((Message.SwimPacket) packet.message()).updates()).containsExactly(known);
@@ -148,18 +147,17 @@ class NewerSenderTest {
   @Test
   void packetWithUnknownBodyKeepsItsUpdates() throws MalformedMessageException {
     byte[] frame =
-        frame(
-            out -> {
-              writePacketThroughBody(
-                  out,
-                  body -> {
-                    body.u8(FUTURE_KIND);
-                    section(body, _ -> {});
-                  });
-              out.varint(1);
-              SwimCodec.writeUpdate(out, new MemberUpdate(GoldenMessages.NODE_B, 1, Liveness.DOWN));
-              out.varint(0); // locality updates
-            });
+        frame(out -> {
+          writePacketThroughBody(
+              out,
+              body -> {
+                body.u8(FUTURE_KIND);
+                section(body, _ -> {});
+              });
+          out.varint(1);
+          SwimCodec.writeUpdate(out, new MemberUpdate(GoldenMessages.NODE_B, 1, Liveness.DOWN));
+          out.varint(0); // locality updates
+        });
     var packet = known(frame);
     assertThat(packet.skipped()).isEqualTo(1);
     assertThat((Message.SwimPacket) packet.message())
@@ -197,51 +195,49 @@ class NewerSenderTest {
     var rows = new WireWriter(64, 1_024);
     ChangesetCodec.writeFull(rows, names, rumor.changeset());
     byte[] frame =
-        frame(
-            out -> {
-              out.u8(WireFormat.PUSH);
-              SwimCodec.writeActor(out, push.sender());
-              out.varint(0);
-              out.varint(0);
-              names.write(out);
-              out.varint(2);
-              out.u8(FUTURE_KIND);
-              section(out, _ -> {});
-              out.u8(1);
-              section(
-                  out,
-                  fields -> {
-                    fields.varint(((RelayInstruction.Hops) rumor.instruction()).remaining());
-                    fields.varint(0);
-                    fields.append(rows);
-                    fields.u8(FUTURE_KIND); // a kind of context
-                  });
-              out.varint(0); // advertised IDs
-              out.varint(0); // requested IDs
-            });
+        frame(out -> {
+          out.u8(WireFormat.PUSH);
+          SwimCodec.writeActor(out, push.sender());
+          out.varint(0);
+          out.varint(0);
+          names.write(out);
+          out.varint(2);
+          out.u8(FUTURE_KIND);
+          section(out, _ -> {});
+          out.u8(1);
+          section(
+              out,
+              fields -> {
+                fields.varint(((RelayInstruction.Hops) rumor.instruction()).remaining());
+                fields.varint(0);
+                fields.append(rows);
+                fields.u8(FUTURE_KIND); // a kind of context
+              });
+          out.varint(0); // advertised IDs
+          out.varint(0); // requested IDs
+        });
     assertThat(MessageCodec.decode(frame)).isEqualTo(new Decoded.Known<>(push, 1));
   }
 
   @Test
   void skipsNewNeedFieldsAndUnknownNeedKinds() throws MalformedMessageException {
     byte[] frame =
-        frame(
-            out -> {
-              out.u8(WireFormat.SYNC_REQUEST);
-              out.varint(1);
-              SwimCodec.writeActor(out, GoldenMessages.A);
-              out.varint(2);
-              out.u8(FUTURE_KIND);
-              section(out, _ -> {});
-              out.u8(1);
-              section(
-                  out,
-                  need -> {
-                    need.varint(0);
-                    need.varint(5);
-                    need.varint(1);
-                  });
-            });
+        frame(out -> {
+          out.u8(WireFormat.SYNC_REQUEST);
+          out.varint(1);
+          SwimCodec.writeActor(out, GoldenMessages.A);
+          out.varint(2);
+          out.u8(FUTURE_KIND);
+          section(out, _ -> {});
+          out.u8(1);
+          section(
+              out,
+              need -> {
+                need.varint(0);
+                need.varint(5);
+                need.varint(1);
+              });
+        });
     assertThat(SyncCodec.decode(frame))
         .isEqualTo(
             new Decoded.Known<>(
@@ -253,14 +249,13 @@ class NewerSenderTest {
   @Test
   void skipsNewActorVersionsFields() throws MalformedMessageException {
     byte[] frame =
-        frame(
-            out -> {
-              out.u8(WireFormat.SYNC_STATE);
-              out.fixed64(1);
-              out.varint(1);
-              SwimCodec.writeActor(out, GoldenMessages.A);
-              section(out, actorVersions -> actorVersions.raw(new byte[] {0, 0, 0}));
-            });
+        frame(out -> {
+          out.u8(WireFormat.SYNC_STATE);
+          out.fixed64(1);
+          out.varint(1);
+          SwimCodec.writeActor(out, GoldenMessages.A);
+          section(out, actorVersions -> actorVersions.raw(new byte[] {0, 0, 0}));
+        });
     var known = (Decoded.Known<SyncMessage>) SyncCodec.decode(frame);
     assertThat(((SyncMessage.State) known.message()).state().actors())
         .containsOnlyKeys(GoldenMessages.A)
@@ -270,14 +265,13 @@ class NewerSenderTest {
   @Test
   void unknownChangesetKindMakesMessageUnknown() throws MalformedMessageException {
     byte[] frame =
-        frame(
-            out -> {
-              out.u8(WireFormat.SYNC_CHANGES);
-              SwimCodec.writeActor(out, GoldenMessages.A);
-              out.varint(0);
-              out.u8(FUTURE_KIND);
-              section(out, _ -> {});
-            });
+        frame(out -> {
+          out.u8(WireFormat.SYNC_CHANGES);
+          SwimCodec.writeActor(out, GoldenMessages.A);
+          out.varint(0);
+          out.u8(FUTURE_KIND);
+          section(out, _ -> {});
+        });
     assertThat(SyncCodec.decode(frame)).isEqualTo(new Decoded.Unknown<>(WireFormat.SYNC_CHANGES));
   }
 

@@ -112,9 +112,8 @@ class VerifyCodecTest {
         .forEach(
             (name, request) -> lines.add(name + " " + hex.formatHex(VerifyCodec.encode(request))));
     responses()
-        .forEach(
-            (name, response) ->
-                lines.add(name + " " + hex.formatHex(VerifyCodec.encode(response))));
+        .forEach((name, response) ->
+            lines.add(name + " " + hex.formatHex(VerifyCodec.encode(response))));
     lines.add(
         "# The hash of the row with key 7, causal length 1 and a cell \"a\" of column version 2, by"
             + " value.");

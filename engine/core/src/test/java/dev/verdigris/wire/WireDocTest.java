@@ -81,12 +81,11 @@ class WireDocTest {
                   + " |");
     }
     GoldenMessages.syncMessages()
-        .forEach(
-            (name, message) -> {
-              if (!name.startsWith("rejected/")) {
-                assertThat(document)
-                    .contains("| `" + name + "` | " + SyncCodec.encode(message).length + " |");
-              }
-            });
+        .forEach((name, message) -> {
+          if (!name.startsWith("rejected/")) {
+            assertThat(document)
+                .contains("| `" + name + "` | " + SyncCodec.encode(message).length + " |");
+          }
+        });
   }
 }

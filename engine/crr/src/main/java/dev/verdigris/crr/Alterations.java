@@ -296,14 +296,12 @@ public final class Alterations {
           .forEach(scratch::exec);
       scratch.exec(statement);
       return UniqueKeys.of(scratchSql, table).stream()
-          .filter(
-              unique ->
-                  before.stream()
-                      .noneMatch(
-                          known ->
-                              known.columns().equals(unique.columns())
-                                  && known.collations().equals(unique.collations())
-                                  && Objects.equals(known.condition(), unique.condition())))
+          .filter(unique ->
+              before.stream()
+                  .noneMatch(known ->
+                      known.columns().equals(unique.columns())
+                          && known.collations().equals(unique.collations())
+                          && Objects.equals(known.condition(), unique.condition())))
           .findFirst()
           .orElseThrow();
     }
@@ -342,9 +340,8 @@ public final class Alterations {
         table,
         () -> {
           objects.createTriggers(table);
-          sql.withoutChecks(
-              () ->
-                  exec(UnwrittenCells.fill(table, table.columns().indexOf(column), value, scope)));
+          sql.withoutChecks(() ->
+              exec(UnwrittenCells.fill(table, table.columns().indexOf(column), value, scope)));
           objects.dropTriggers(table);
           uniqueness.resolve(name);
         });

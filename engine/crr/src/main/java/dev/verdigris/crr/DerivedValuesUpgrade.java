@@ -42,15 +42,14 @@ final class DerivedValuesUpgrade {
     List<String> unique =
         UniqueKeys.of(sql, table.name()).stream().flatMap(key -> key.columns().stream()).toList();
     ImplicitDefault.of(sql, table.name())
-        .forEach(
-            (name, value) -> {
-              int column = table.columns().indexOf(name);
-              if (column >= 0
-                  && table.storages().get(column).isRequired()
-                  && value.isFormattedEmptyValue()
-                  && !unique.contains(name)) {
-                sql.connection().exec(UnwrittenCells.refresh(table, column, value.value()));
-              }
-            });
+        .forEach((name, value) -> {
+          int column = table.columns().indexOf(name);
+          if (column >= 0
+              && table.storages().get(column).isRequired()
+              && value.isFormattedEmptyValue()
+              && !unique.contains(name)) {
+            sql.connection().exec(UnwrittenCells.refresh(table, column, value.value()));
+          }
+        });
   }
 }

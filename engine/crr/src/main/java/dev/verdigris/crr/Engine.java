@@ -366,9 +366,8 @@ public final class Engine implements AutoCloseable {
     }
     SortedMap<ActorId, ActorVersions> stored = storedActorVersions();
     return !awaited
-        .map(
-            (actor, versions) ->
-                versions.minus(stored.getOrDefault(actor, ActorVersions.EMPTY).completeVersions()))
+        .map((actor, versions) ->
+            versions.minus(stored.getOrDefault(actor, ActorVersions.EMPTY).completeVersions()))
         .isEmpty();
   }
 
@@ -517,10 +516,8 @@ public final class Engine implements AutoCloseable {
       return;
     }
     SqlValue identity = SqlValue.of(table.identity());
-    capture.omit(
-        (rowTable, key) ->
-            rowTable == id
-                || rowTable == schema.id() && Keys.values(key).getFirst().equals(identity));
+    capture.omit((rowTable, key) ->
+        rowTable == id || rowTable == schema.id() && Keys.values(key).getFirst().equals(identity));
     sql.connection().exec("DELETE FROM " + Names.quoted(table.clock()));
     sql.connection().exec("DELETE FROM __vg_attic WHERE tbl = " + id);
     sql.get("DELETE" + definitionIn.formatted(Names.quoted(schema.clock())))

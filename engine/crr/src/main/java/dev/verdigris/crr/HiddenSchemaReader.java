@@ -88,10 +88,9 @@ public final class HiddenSchemaReader {
                 + "JOIN __vg_table t ON t.id = a.tbl WHERE c.present = "
                 + ReplicationObjects.ALTERED
                 + " GROUP BY c.tbl, c.id ORDER BY 1, 2")
-        .map(
-            row ->
-                new HiddenSchemaStats.Altered(
-                    row.requireText(0), row.requireText(1), row.columnLong(2)));
+        .map(row ->
+            new HiddenSchemaStats.Altered(
+                row.requireText(0), row.requireText(1), row.columnLong(2)));
   }
 
   private static Map<String, Long> parked(EngineSql sql) {

@@ -19,21 +19,20 @@ class ChangesViewTest {
   void createsViewsForMoreTablesThanSqliteAllowsInOneUnion() {
     List<ReplicatedTable> tables =
         IntStream.range(0, 1_200)
-            .mapToObj(
-                i ->
-                    new ReplicatedTable(
-                        i,
-                        "t" + i,
-                        List.of("id"),
-                        List.of(KeyNormalization.EXACT),
-                        List.of(Affinity.NONE),
-                        List.of("a"),
-                        List.of(new Storage(Affinity.NONE, false)),
-                        1,
-                        true,
-                        new BitSet(),
-                        new BitSet(),
-                        1))
+            .mapToObj(i ->
+                new ReplicatedTable(
+                    i,
+                    "t" + i,
+                    List.of("id"),
+                    List.of(KeyNormalization.EXACT),
+                    List.of(Affinity.NONE),
+                    List.of("a"),
+                    List.of(new Storage(Affinity.NONE, false)),
+                    1,
+                    true,
+                    new BitSet(),
+                    new BitSet(),
+                    1))
             .toList();
     try (var connection = Connection.openMemory()) {
       ChangesView.create(connection, tables);

@@ -133,12 +133,11 @@ final class DatabaseBuilder {
   private void writeLogs(MetadataImporter importer) {
     progress.report(VERSIONS, 0);
     long versions =
-        importer.writeLogs(
-            done -> {
-              if (done % ImportProgress.STEP == 0) {
-                progress.report(VERSIONS, done);
-              }
-            });
+        importer.writeLogs(done -> {
+          if (done % ImportProgress.STEP == 0) {
+            progress.report(VERSIONS, done);
+          }
+        });
     checkpoint.set(VERSIONS, versions);
   }
 

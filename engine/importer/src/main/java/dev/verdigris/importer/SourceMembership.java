@@ -37,21 +37,19 @@ final class SourceMembership {
       source
           .connection()
           .query(LIVE_MEMBERS)
-          .forEach(
-              row -> {
-                NodeAddress address = parseAddress(row.requireText(1));
-                Integer memberId = row.columnIsNull(2) ? null : (int) (row.columnLong(2) & 0xffff);
-                if (address != null) {
-                  var identity =
-                      new Identity(
-                          ActorId.ofBytes(row.requireBlob(0)),
-                          address,
-                          GENERATION,
-                          new ClusterId(cluster, memberId));
-                  members.add(
-                      new PersistedMember(new MemberUpdate(identity, 0, Liveness.DOWN), null));
-                }
-              });
+          .forEach(row -> {
+            NodeAddress address = parseAddress(row.requireText(1));
+            Integer memberId = row.columnIsNull(2) ? null : (int) (row.columnLong(2) & 0xffff);
+            if (address != null) {
+              var identity =
+                  new Identity(
+                      ActorId.ofBytes(row.requireBlob(0)),
+                      address,
+                      GENERATION,
+                      new ClusterId(cluster, memberId));
+              members.add(new PersistedMember(new MemberUpdate(identity, 0, Liveness.DOWN), null));
+            }
+          });
     }
     target.saveMembership(cluster, members);
   }

@@ -127,19 +127,18 @@ final class SourceVersionVector {
   /// decrease, or version numbers known to peers would be reused, so it advances to an empty
   /// version instead.
   private void fixTrailingGaps() {
-    byActor.forEach(
-        (actor, state) -> {
-          List<RangeSet.Range> gaps = state.gaps.ranges();
-          if (gaps.isEmpty() || gaps.getLast().last() < state.head) {
-            return;
-          }
-          if (actor.equals(owner)) {
-            state.head = gaps.getLast().last() + 1;
-          } else {
-            state.head = gaps.getLast().first() - 1;
-            state.gaps = state.gaps.minus(gaps.getLast().first(), gaps.getLast().last());
-          }
-        });
+    byActor.forEach((actor, state) -> {
+      List<RangeSet.Range> gaps = state.gaps.ranges();
+      if (gaps.isEmpty() || gaps.getLast().last() < state.head) {
+        return;
+      }
+      if (actor.equals(owner)) {
+        state.head = gaps.getLast().last() + 1;
+      } else {
+        state.head = gaps.getLast().first() - 1;
+        state.gaps = state.gaps.minus(gaps.getLast().first(), gaps.getLast().last());
+      }
+    });
   }
 
   private void forEach(String sql, BiConsumer<ActorId, Statement> each) {

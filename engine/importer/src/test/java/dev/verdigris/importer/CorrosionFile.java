@@ -254,15 +254,11 @@ public final class CorrosionFile implements AutoCloseable {
             .forEach(row -> file.insert(name + "__crsql_clock", values(row)));
       }
       Json.list(dump.get("site_ids"))
-          .forEach(
-              row ->
-                  file.site(
-                      Json.number(Json.list(row).get(0)), Json.string(Json.list(row).get(1))));
+          .forEach(row ->
+              file.site(Json.number(Json.list(row).get(0)), Json.string(Json.list(row).get(1))));
       Json.list(dump.get("db_versions"))
-          .forEach(
-              row ->
-                  file.head(
-                      Json.string(Json.list(row).get(0)), Json.number(Json.list(row).get(1))));
+          .forEach(row ->
+              file.head(Json.string(Json.list(row).get(0)), Json.number(Json.list(row).get(1))));
     }
   }
 

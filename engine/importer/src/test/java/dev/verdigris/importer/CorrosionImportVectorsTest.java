@@ -99,10 +99,8 @@ class CorrosionImportVectorsTest {
       for (Map.Entry<String, Object> table : Json.map(dump.get("tables")).entrySet()) {
         var expected = new TreeSet<String>();
         Json.list(Json.map(table.getValue()).get("rows"))
-            .forEach(
-                row ->
-                    expected.add(
-                        Json.list(row).stream().map(VectorValues::of).toList().toString()));
+            .forEach(row ->
+                expected.add(Json.list(row).stream().map(VectorValues::of).toList().toString()));
         List<String> columns = Json.strings(Json.map(table.getValue()).get("columns"));
         var found =
             new TreeSet<>(

@@ -102,9 +102,8 @@ class CrsqliteVectorsTest {
     var failed = new TreeMap<>(differing);
     failed
         .keySet()
-        .removeIf(
-            scenario ->
-                isBundledSet ? listed.contains(scenario) : categories.contains(category(scenario)));
+        .removeIf(scenario ->
+            isBundledSet ? listed.contains(scenario) : categories.contains(category(scenario)));
     System.out.println(
         total
             + " scenarios, "

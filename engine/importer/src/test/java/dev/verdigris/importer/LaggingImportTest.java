@@ -65,27 +65,26 @@ class LaggingImportTest {
       random
           .longs(1 + random.nextInt(4), 0, ROWS)
           .distinct()
-          .forEach(
-              row -> {
-                long length = lengths.getOrDefault(row, 0L);
-                boolean isDeleted = length % 2 == 1 && random.nextInt(4) == 0;
-                boolean isInserted = length % 2 == 0;
-                if (isDeleted || isInserted) {
-                  lengths.put(row, ++length);
-                }
-                if (isDeleted || isInserted && length > 1) {
-                  changes.add(new SourceChange(row, "-1", 0, length, length, changes.size()));
-                }
-                for (String column : isDeleted ? List.<String>of() : COLUMNS) {
-                  if (isInserted || random.nextBoolean()) {
-                    long count = isInserted ? 1 : writes.getOrDefault(row + column, 0L) + 1;
-                    writes.put(row + column, count);
-                    changes.add(
-                        new SourceChange(
-                            row, column, random.nextInt(1_000), count, length, changes.size()));
-                  }
-                }
-              });
+          .forEach(row -> {
+            long length = lengths.getOrDefault(row, 0L);
+            boolean isDeleted = length % 2 == 1 && random.nextInt(4) == 0;
+            boolean isInserted = length % 2 == 0;
+            if (isDeleted || isInserted) {
+              lengths.put(row, ++length);
+            }
+            if (isDeleted || isInserted && length > 1) {
+              changes.add(new SourceChange(row, "-1", 0, length, length, changes.size()));
+            }
+            for (String column : isDeleted ? List.<String>of() : COLUMNS) {
+              if (isInserted || random.nextBoolean()) {
+                long count = isInserted ? 1 : writes.getOrDefault(row + column, 0L) + 1;
+                writes.put(row + column, count);
+                changes.add(
+                    new SourceChange(
+                        row, column, random.nextInt(1_000), count, length, changes.size()));
+              }
+            }
+          });
       if (!changes.isEmpty()) {
         history.add(new Version(site, ++heads[site], changes));
       }
@@ -174,17 +173,16 @@ class LaggingImportTest {
   private static void writeRow(CorrosionFile file, int owner, long row, Map<String, Clock> cells) {
     file.key("t", row + 1, SqlValue.of(row));
     var values = new ArrayList<SqlValue>(List.of(SqlValue.of(row)));
-    cells.forEach(
-        (column, clock) ->
-            file.clock(
-                "t",
-                row + 1,
-                column,
-                clock.change().writes(),
-                clock.version().number(),
-                (clock.version().site() - owner + SITES.size()) % SITES.size(),
-                clock.change().seq(),
-                "7"));
+    cells.forEach((column, clock) ->
+        file.clock(
+            "t",
+            row + 1,
+            column,
+            clock.change().writes(),
+            clock.version().number(),
+            (clock.version().site() - owner + SITES.size()) % SITES.size(),
+            clock.change().seq(),
+            "7"));
     for (String column : COLUMNS) {
       Clock clock = cells.get(column);
       values.add(clock == null ? SqlValue.NULL : SqlValue.of(clock.change().value()));
@@ -200,10 +198,8 @@ class LaggingImportTest {
     long row = random.nextInt(ROWS);
     switch (random.nextInt(5)) {
       case 0 ->
-          one.transact(
-              session ->
-                  session.execute(
-                      "INSERT OR REPLACE INTO t VALUES (" + row + ", 'new', " + row + ")"));
+          one.transact(session ->
+              session.execute("INSERT OR REPLACE INTO t VALUES (" + row + ", 'new', " + row + ")"));
       case 1 ->
           one.transact(session -> session.execute("UPDATE t SET a = 'newer' WHERE id = " + row));
       case 2 -> one.transact(session -> session.execute("DELETE FROM t WHERE id = " + row));
@@ -249,10 +245,9 @@ class LaggingImportTest {
       }
       assertThat(replicas)
           .as("seed %d", seed)
-          .allSatisfy(
-              replica ->
-                  assertThat(replica.versionVector().values())
-                      .allMatch(versions -> versions.isComplete()));
+          .allSatisfy(replica ->
+              assertThat(replica.versionVector().values())
+                  .allMatch(versions -> versions.isComplete()));
       assertThat(replicas)
           .as("seed %d", seed)
           .extracting(replica -> replica.digest().rows())

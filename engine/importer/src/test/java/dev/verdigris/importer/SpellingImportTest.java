@@ -121,9 +121,8 @@ class SpellingImportTest {
       for (Row row : model.rows.values()) {
         boolean hasOtherSpelling =
             model.clocks.keySet().stream()
-                .anyMatch(
-                    other ->
-                        other.equalsIgnoreCase(row.spelling()) && !other.equals(row.spelling()));
+                .anyMatch(other ->
+                    other.equalsIgnoreCase(row.spelling()) && !other.equals(row.spelling()));
         boolean isLost = differs && hasOtherSpelling && random.nextInt(4) == 0;
         boolean showsOther = differs && hasOtherSpelling && random.nextInt(4) == 0;
         if (!isLost) {

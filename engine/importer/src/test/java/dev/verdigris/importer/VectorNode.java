@@ -78,39 +78,36 @@ final class VectorNode implements AutoCloseable {
   }
 
   private void replicate(String table) {
-    write(
-        () -> {
-          engine.writeClocksImmediately();
-          engine.alterations().replicate(table);
-          engine.alterations().finish();
-        });
+    write(() -> {
+      engine.writeClocksImmediately();
+      engine.alterations().replicate(table);
+      engine.alterations().finish();
+    });
   }
 
   /// Runs statements in one transaction. Returns false if one fails, which rolls back all of them.
   boolean transact(List<Object> statements) {
-    return write(
-        () -> {
-          for (Object statement : statements) {
-            List<Object> parts = Json.list(statement);
-            run(Json.string(parts.get(0)), Json.list(parts.get(1)));
-          }
-        });
+    return write(() -> {
+      for (Object statement : statements) {
+        List<Object> parts = Json.list(statement);
+        run(Json.string(parts.get(0)), Json.list(parts.get(1)));
+      }
+    });
   }
 
   void alter(String table, List<Object> statements) {
-    write(
-        () -> {
-          engine.writeClocksImmediately();
-          for (Object statement : statements) {
-            connection.exec(Json.string(Json.list(statement).getFirst()));
-          }
-          ReplicatedTable replicated = engine.tables().find(table);
-          if (replicated != null
-              && !TableColumns.of(engine.sql(), table).columns().equals(replicated.columns())) {
-            engine.alterations().registerAddedColumns(replicated);
-            engine.alterations().finish();
-          }
-        });
+    write(() -> {
+      engine.writeClocksImmediately();
+      for (Object statement : statements) {
+        connection.exec(Json.string(Json.list(statement).getFirst()));
+      }
+      ReplicatedTable replicated = engine.tables().find(table);
+      if (replicated != null
+          && !TableColumns.of(engine.sql(), table).columns().equals(replicated.columns())) {
+        engine.alterations().registerAddedColumns(replicated);
+        engine.alterations().finish();
+      }
+    });
   }
 
   private boolean write(Runnable work) {

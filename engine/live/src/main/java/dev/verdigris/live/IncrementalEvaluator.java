@@ -206,15 +206,14 @@ final class IncrementalEvaluator {
   private static List<Difference> differences(
       Map<ResultRow.Bytes, ResultRow> old, Map<ResultRow.Bytes, ResultRow> current) {
     var differences = new ArrayList<Difference>();
-    current.forEach(
-        (identity, row) -> {
-          ResultRow previous = old.remove(identity);
-          if (previous == null) {
-            differences.add(new Difference(0, row.key(), null, row.cells()));
-          } else if (!Arrays.equals(previous.cells(), row.cells())) {
-            differences.add(new Difference(0, row.key(), previous.cells(), row.cells()));
-          }
-        });
+    current.forEach((identity, row) -> {
+      ResultRow previous = old.remove(identity);
+      if (previous == null) {
+        differences.add(new Difference(0, row.key(), null, row.cells()));
+      } else if (!Arrays.equals(previous.cells(), row.cells())) {
+        differences.add(new Difference(0, row.key(), previous.cells(), row.cells()));
+      }
+    });
     old.values().forEach(row -> differences.add(new Difference(0, row.key(), row.cells(), null)));
     return differences;
   }

@@ -157,11 +157,10 @@ final class LiveEngine implements AutoCloseable {
   private void limitWal() {
     if (results.beginCheckpoint()) {
       boolean syncsChanges = results.syncsChanges();
-      checkpointer.submit(
-          worker -> {
-            worker.checkpoint(syncsChanges);
-            live.submit(engine -> engine.results.restartWal());
-          });
+      checkpointer.submit(worker -> {
+        worker.checkpoint(syncsChanges);
+        live.submit(engine -> engine.results.restartWal());
+      });
     }
     if (results.isCheckpointBehind()) {
       var done = new BlockingReply<Boolean>();

@@ -138,18 +138,17 @@ final class LiveThread implements FeedListener, AutoCloseable {
   private <R> BlockingReply<R> request(
       Function<LiveEngine, R> task, BiConsumer<LiveEngine, Runnable> scheduleReply) {
     var reply = new BlockingReply<R>();
-    submit(
-        engine -> {
-          try {
-            R result = task.apply(engine);
-            scheduleReply.accept(engine, () -> reply.complete(result));
-          } catch (SubscriptionRejectedException | StoreException rejection) {
-            reply.fail(rejection); // Nothing was changed.
-          } catch (RuntimeException | Error e) {
-            reply.fail(e);
-            throw e;
-          }
-        });
+    submit(engine -> {
+      try {
+        R result = task.apply(engine);
+        scheduleReply.accept(engine, () -> reply.complete(result));
+      } catch (SubscriptionRejectedException | StoreException rejection) {
+        reply.fail(rejection); // Nothing was changed.
+      } catch (RuntimeException | Error e) {
+        reply.fail(e);
+        throw e;
+      }
+    });
     return reply;
   }
 
@@ -196,17 +195,16 @@ final class LiveThread implements FeedListener, AutoCloseable {
   @Override
   public boolean releaseSnapshots(Duration wait) {
     var request = new SnapshotRelease();
-    submit(
-        engine -> {
-          engine.step(); // Publishes all committed writes.
-          if (request.decided.compareAndSet(false, true)) {
-            engine.snapshots().release();
-            request.released.countDown();
-            Threads.await(request.resume);
-            engine.snapshots().reacquire();
-            request.reacquired.countDown();
-          }
-        });
+    submit(engine -> {
+      engine.step(); // Publishes all committed writes.
+      if (request.decided.compareAndSet(false, true)) {
+        engine.snapshots().release();
+        request.released.countDown();
+        Threads.await(request.resume);
+        engine.snapshots().reacquire();
+        request.reacquired.countDown();
+      }
+    });
     long until = System.nanoTime() + wait.toNanos();
     while (thread.isAlive()) {
       if (await(request.released, Duration.ofMillis(1))) {

@@ -124,13 +124,12 @@ final class QueryCompiler implements Authorizer {
   private void addTablesFromText(String sql) {
     try {
       Sql.parseSelect(sql)
-          .walk(
-              node -> {
-                if (node instanceof Source.Table table) {
-                  tablesRead.add(table.name().text());
-                }
-                return true;
-              });
+          .walk(node -> {
+            if (node instanceof Source.Table table) {
+              tablesRead.add(table.name().text());
+            }
+            return true;
+          });
     } catch (MalformedSqlException _) {
       // Fall back to the tables that the authorizer reported.
     }

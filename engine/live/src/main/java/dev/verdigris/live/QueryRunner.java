@@ -67,14 +67,13 @@ final class QueryRunner implements WorkerPool.Resources {
     this.memory = memory;
     snapshot
         .connection()
-        .stopWhen(
-            () ->
-                live.isClosing()
-                    || activity.isInterrupted()
-                    || snapshot.isStopped()
-                    || tracked != null && tracked.isStopped()
-                    || checkAbandoned()
-                    || System.nanoTime() - startedNanos > RUN_TIMEOUT.toNanos());
+        .stopWhen(() ->
+            live.isClosing()
+                || activity.isInterrupted()
+                || snapshot.isStopped()
+                || tracked != null && tracked.isStopped()
+                || checkAbandoned()
+                || System.nanoTime() - startedNanos > RUN_TIMEOUT.toNanos());
   }
 
   /// Returns true once two consecutive checks have found no subscriber for a first run.

@@ -303,12 +303,11 @@ final class ResultWriter implements AutoCloseable {
 
   private void applyAll() {
     applyBuffers();
-    postponedDeletes.forEach(
-        (query, deleted) -> {
-          deleted.forEach(change -> rows.apply(query, change));
-          setComplete(query, true);
-          hasDueWrites = true;
-        });
+    postponedDeletes.forEach((query, deleted) -> {
+      deleted.forEach(change -> rows.apply(query, change));
+      setComplete(query, true);
+      hasDueWrites = true;
+    });
     postponedDeletes.clear();
   }
 

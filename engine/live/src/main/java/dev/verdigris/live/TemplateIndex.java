@@ -28,11 +28,10 @@ final class TemplateIndex {
     var created = new QueryTemplate(plan, isBounded.test(plan));
     byPlan.put(plan, created);
     plan.tableProbes()
-        .forEach(
-            (table, probes) ->
-                byTable
-                    .computeIfAbsent(table, _ -> new ArrayList<>())
-                    .add(new TableUse(created, KeyRange.ofProbes(probes))));
+        .forEach((table, probes) ->
+            byTable
+                .computeIfAbsent(table, _ -> new ArrayList<>())
+                .add(new TableUse(created, KeyRange.ofProbes(probes))));
     return created;
   }
 

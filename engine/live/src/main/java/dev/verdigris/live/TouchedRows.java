@@ -26,29 +26,26 @@ final class TouchedRows {
   void add(WriteSet writeSet) {
     writeSet
         .byTable()
-        .forEach(
-            (table, touched) -> {
-              if (touched.isAll()) {
-                markOverflowed(table);
-              } else if (!overflowedTables.contains(table)) {
-                Set<List<SqlValue>> tracked =
-                    keys.computeIfAbsent(table, _ -> new LinkedHashSet<>());
-                touched.forEach(key -> tracked.add(values(key)));
-                limit(table, tracked);
-              }
-            });
+        .forEach((table, touched) -> {
+          if (touched.isAll()) {
+            markOverflowed(table);
+          } else if (!overflowedTables.contains(table)) {
+            Set<List<SqlValue>> tracked = keys.computeIfAbsent(table, _ -> new LinkedHashSet<>());
+            touched.forEach(key -> tracked.add(values(key)));
+            limit(table, tracked);
+          }
+        });
   }
 
   void add(TouchedRows other) {
     other.overflowedTables.forEach(this::markOverflowed);
-    other.keys.forEach(
-        (table, touched) -> {
-          if (!overflowedTables.contains(table)) {
-            Set<List<SqlValue>> tracked = keys.computeIfAbsent(table, _ -> new LinkedHashSet<>());
-            tracked.addAll(touched);
-            limit(table, tracked);
-          }
-        });
+    other.keys.forEach((table, touched) -> {
+      if (!overflowedTables.contains(table)) {
+        Set<List<SqlValue>> tracked = keys.computeIfAbsent(table, _ -> new LinkedHashSet<>());
+        tracked.addAll(touched);
+        limit(table, tracked);
+      }
+    });
   }
 
   private void limit(String table, Set<List<SqlValue>> tracked) {

@@ -154,16 +154,15 @@ final class WriteEvaluator {
       touched.tables().forEach(table -> evaluator.addTouched(table, touched.keys(table)));
       evaluator
           .affectedSlices()
-          .forEach(
-              (routingValues, slices) -> {
-                List<LiveQuery> members = template.withRoutingValues(routingValues);
-                slicesLeft -= slices.size();
-                if (template.plan() instanceof Plan.Full || slicesLeft < 0) {
-                  members.forEach(queries::scheduleFullEvaluation);
-                } else {
-                  publishSlices(evaluator, slices, members);
-                }
-              });
+          .forEach((routingValues, slices) -> {
+            List<LiveQuery> members = template.withRoutingValues(routingValues);
+            slicesLeft -= slices.size();
+            if (template.plan() instanceof Plan.Full || slicesLeft < 0) {
+              members.forEach(queries::scheduleFullEvaluation);
+            } else {
+              publishSlices(evaluator, slices, members);
+            }
+          });
     } catch (SqliteException failure) {
       rethrowIfFatal(failure);
       // Only the queries that caused the error will fail again.

@@ -87,14 +87,13 @@ class BatchesTest {
     LiveNode.await()
         .pollDelay(Duration.ZERO)
         .pollInterval(Duration.ofMillis(1))
-        .until(
-            () -> {
-              byte[] next = subscriber.next();
-              if (next != null) {
-                new String(next, StandardCharsets.UTF_8).lines().forEach(lines::add);
-              }
-              return !lines.isEmpty() && lines.getLast().contains("eob");
-            });
+        .until(() -> {
+          byte[] next = subscriber.next();
+          if (next != null) {
+            new String(next, StandardCharsets.UTF_8).lines().forEach(lines::add);
+          }
+          return !lines.isEmpty() && lines.getLast().contains("eob");
+        });
     assertThat(lines).hasSize(2001).endsWith(marker(2000));
   }
 

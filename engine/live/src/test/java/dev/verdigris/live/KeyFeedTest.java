@@ -89,13 +89,12 @@ class KeyFeedTest {
     var id = new AtomicInteger();
     LiveNode.await()
         .pollInterval(Duration.ofMillis(1))
-        .until(
-            () -> {
-              node.advanceClock(Duration.ofMillis(1));
-              write("INSERT INTO tests VALUES (" + id.incrementAndGet() + ", 'a')");
-              assertThat(take(feed, 10)).containsExactly("tests[" + id + "]");
-              return !wakeUps.getLast().equals("live");
-            });
+        .until(() -> {
+          node.advanceClock(Duration.ofMillis(1));
+          write("INSERT INTO tests VALUES (" + id.incrementAndGet() + ", 'a')");
+          assertThat(take(feed, 10)).containsExactly("tests[" + id + "]");
+          return !wakeUps.getLast().equals("live");
+        });
   }
 
   @Test

@@ -358,11 +358,10 @@ class LiveLifecycleTest {
     subscriber.lines();
     long before = node.store().stats().wal().restarts();
     LiveNode.await()
-        .until(
-            () -> {
-              node.write("INSERT OR REPLACE INTO wide VALUES (x'', '', randomblob(4000000))");
-              return node.store().stats().wal().restarts() > before;
-            });
+        .until(() -> {
+          node.write("INSERT OR REPLACE INTO wide VALUES (x'', '', randomblob(4000000))");
+          return node.store().stats().wal().restarts() > before;
+        });
     node.write("INSERT INTO tests VALUES (3, 'c')");
     assertThat(subscriber.lines()).singleElement().asString().contains("[3,\"c\"]");
   }
@@ -411,10 +410,9 @@ class LiveLifecycleTest {
     assertThat(
             small
                 .events()
-                .next(
-                    () ->
-                        largeQueryLastChange.complete(
-                            Objects.requireNonNull(node.live().info(id)).lastChange())))
+                .next(() ->
+                    largeQueryLastChange.complete(
+                        Objects.requireNonNull(node.live().info(id)).lastChange())))
         .isNull();
     node.write("UPDATE tests SET text = 'y'", "INSERT INTO parent VALUES (1, 'p')");
     assertThat(largeQueryLastChange.join()).isZero();

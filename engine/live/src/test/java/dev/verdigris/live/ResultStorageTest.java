@@ -170,13 +170,12 @@ class ResultStorageTest {
       var completeWhilePublishing = new CompletableFuture<Long>();
       subscriber
           .events()
-          .next(
-              () -> {
-                Thread reader = Thread.ofPlatform().start(lateRows);
-                LiveNode.await().until(() -> !reader.isAlive() || isCallingEngine(reader));
-                completeWhilePublishing.complete(
-                    queryLong(node.results(), "SELECT complete FROM query"));
-              });
+          .next(() -> {
+            Thread reader = Thread.ofPlatform().start(lateRows);
+            LiveNode.await().until(() -> !reader.isAlive() || isCallingEngine(reader));
+            completeWhilePublishing.complete(
+                queryLong(node.results(), "SELECT complete FROM query"));
+          });
       node.write("DELETE FROM tests WHERE id > 0");
       assertThat(completeWhilePublishing.get(60, TimeUnit.SECONDS)).isZero();
       assertThat(new String(lateRows.get(60, TimeUnit.SECONDS), UTF_8).lines())

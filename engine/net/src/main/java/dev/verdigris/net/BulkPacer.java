@@ -65,12 +65,11 @@ final class BulkPacer {
     var _ =
         connection
             .collectPathStats(0)
-            .addListener(
-                collected -> {
-                  if (collected.isSuccess()) {
-                    onSample((QuicConnectionPathStats) collected.getNow());
-                  }
-                });
+            .addListener(collected -> {
+              if (collected.isSuccess()) {
+                onSample((QuicConnectionPathStats) collected.getNow());
+              }
+            });
   }
 
   private void onSample(QuicConnectionPathStats stats) {

@@ -39,10 +39,8 @@ final class Datagrams {
     ByteBuf datagram = connection.alloc().directBuffer(1 + payload.length);
     connection
         .writeAndFlush(datagram.writeByte(PAYLOAD).writeBytes(payload))
-        .addListener(
-            sent ->
-                (sent.isSuccess() ? counters.datagramsSent : counters.datagramsDropped)
-                    .increment());
+        .addListener(sent ->
+            (sent.isSuccess() ? counters.datagramsSent : counters.datagramsDropped).increment());
   }
 
   /// Does not flush, so that the introduction shares a packet with the first payload.

@@ -110,14 +110,13 @@ final class InboundConnection extends ChannelInboundHandlerAdapter
       route.onConnectionAuthenticated();
     }
     quic.createStream(QuicStreamType.UNIDIRECTIONAL, OutboundStreamHandler.INSTANCE)
-        .addListener(
-            opened -> {
-              if (opened.isSuccess()) {
-                var greeting = Unpooled.directBuffer(1).writeByte(GREETING);
-                ((QuicStreamChannel) opened.getNow())
-                    .writeAndFlush(new DefaultQuicStreamFrame(greeting, true));
-              }
-            });
+        .addListener(opened -> {
+          if (opened.isSuccess()) {
+            var greeting = Unpooled.directBuffer(1).writeByte(GREETING);
+            ((QuicStreamChannel) opened.getNow())
+                .writeAndFlush(new DefaultQuicStreamFrame(greeting, true));
+          }
+        });
     ctx.fireChannelActive();
   }
 
@@ -226,14 +225,13 @@ final class InboundConnection extends ChannelInboundHandlerAdapter
   public void evict(Duration idleMin) {
     QuicChannel quic = Objects.requireNonNull(channel);
     quic.eventLoop()
-        .execute(
-            () -> {
-              isAskedToClose = true;
-              context
-                  .connections()
-                  .remove(this); // until the next use shows that the peer still needs it
-              Datagrams.sendSignal(quic, Datagrams.CLOSE_REQUEST);
-            });
+        .execute(() -> {
+          isAskedToClose = true;
+          context
+              .connections()
+              .remove(this); // until the next use shows that the peer still needs it
+          Datagrams.sendSignal(quic, Datagrams.CLOSE_REQUEST);
+        });
   }
 
   @Override

@@ -49,13 +49,12 @@ final class InboundConnections {
   void revalidate() {
     for (QuicChannel each : connections) {
       each.eventLoop()
-          .execute(
-              () -> {
-                InboundConnection handler = each.pipeline().get(InboundConnection.class);
-                if (handler != null) {
-                  handler.revalidate();
-                }
-              });
+          .execute(() -> {
+            InboundConnection handler = each.pipeline().get(InboundConnection.class);
+            if (handler != null) {
+              handler.revalidate();
+            }
+          });
     }
   }
 

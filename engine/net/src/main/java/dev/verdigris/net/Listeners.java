@@ -137,20 +137,18 @@ public final class Listeners {
   synchronized void refresh() throws InterruptedException {
     Set<InetAddress> present = present();
     open.entrySet()
-        .removeIf(
-            each -> {
-              boolean gone = !present.contains(each.getKey());
-              if (gone) {
-                binder.unbind(
-                    new InetSocketAddress(each.getKey(), address.getPort()), each.getValue());
-                LOG.log(
-                    Level.INFO,
-                    "closed the socket of a removed address key={0} address={1}",
-                    key,
-                    IpText.of(each.getKey()));
-              }
-              return gone;
-            });
+        .removeIf(each -> {
+          boolean gone = !present.contains(each.getKey());
+          if (gone) {
+            binder.unbind(new InetSocketAddress(each.getKey(), address.getPort()), each.getValue());
+            LOG.log(
+                Level.INFO,
+                "closed the socket of a removed address key={0} address={1}",
+                key,
+                IpText.of(each.getKey()));
+          }
+          return gone;
+        });
     for (InetAddress each : present) {
       if (!open.containsKey(each)) {
         add(each);

@@ -120,12 +120,11 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter
         .streamHandler(new GreetingReader(this))
         .remoteAddress(peer.address())
         .connect()
-        .addListener(
-            attempt -> {
-              if (!attempt.isSuccess()) {
-                fail(explain(attempt.cause()));
-              }
-            });
+        .addListener(attempt -> {
+          if (!attempt.isSuccess()) {
+            fail(explain(attempt.cause()));
+          }
+        });
   }
 
   /// A peer that has responded is not silent, and must not be treated so: the quick new dials would
@@ -409,18 +408,17 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter
     }
     recyclePolicy.uniStreamOpened();
     quic.createStream(QuicStreamType.UNIDIRECTIONAL, OutboundStreamHandler.INSTANCE)
-        .addListener(
-            opened -> {
-              if (!opened.isSuccess()) {
-                onSent(message.bytes(), isBulk, opened);
-                return;
-              }
-              var stream = (QuicStreamChannel) opened.getNow();
-              if (!isBulk) {
-                stream.updatePriority(URGENT);
-              }
-              write(stream, message, !(isSmall && streamPool.offer(stream, now)));
-            });
+        .addListener(opened -> {
+          if (!opened.isSuccess()) {
+            onSent(message.bytes(), isBulk, opened);
+            return;
+          }
+          var stream = (QuicStreamChannel) opened.getNow();
+          if (!isBulk) {
+            stream.updatePriority(URGENT);
+          }
+          write(stream, message, !(isSmall && streamPool.offer(stream, now)));
+        });
   }
 
   private void write(QuicStreamChannel stream, Outbox.Message message, boolean isLast) {
@@ -472,28 +470,26 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter
     }
     var stream = new QuicBiStream(context, peer.address(), budget);
     quic.createStream(QuicStreamType.BIDIRECTIONAL, stream)
-        .addListener(
-            opened -> {
-              if (!opened.isSuccess()) {
-                request.completeExceptionally(opened.cause());
-                return;
-              }
-              var channelOfStream = (QuicStreamChannel) opened.getNow();
-              context.counters().trackOpenStream(channelOfStream);
-              recyclePolicy.biStreamOpened();
-              channelOfStream
-                  .closeFuture()
-                  .addListener(
-                      _ -> {
-                        recyclePolicy.biStreamClosed(stream.hasReadFin());
-                        peer.recordUse();
-                      });
-              if (request.complete(stream)) {
-                context.counters().biOpened.increment();
-              } else {
-                stream.reset();
-              }
-            });
+        .addListener(opened -> {
+          if (!opened.isSuccess()) {
+            request.completeExceptionally(opened.cause());
+            return;
+          }
+          var channelOfStream = (QuicStreamChannel) opened.getNow();
+          context.counters().trackOpenStream(channelOfStream);
+          recyclePolicy.biStreamOpened();
+          channelOfStream
+              .closeFuture()
+              .addListener(_ -> {
+                recyclePolicy.biStreamClosed(stream.hasReadFin());
+                peer.recordUse();
+              });
+          if (request.complete(stream)) {
+            context.counters().biOpened.increment();
+          } else {
+            stream.reset();
+          }
+        });
   }
 
   private void sample() {
@@ -520,12 +516,11 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter
     if (recyclePolicy.hasOpenBiStreams()
         || path.needsCheck(System.nanoTime(), peer.lastUsedNanos())) {
       quic.collectPathStats(0)
-          .addListener(
-              collected -> {
-                if (collected.isSuccess() && !ended) {
-                  inspectPath(quic, (QuicConnectionPathStats) collected.getNow());
-                }
-              });
+          .addListener(collected -> {
+            if (collected.isSuccess() && !ended) {
+              inspectPath(quic, (QuicConnectionPathStats) collected.getNow());
+            }
+          });
     }
     closeIfUnusedFor(context.times().keepAliveLimit());
     long delayNanos = context.samples().delayNanos(System.nanoTime(), path.intervalNanos());
@@ -576,23 +571,22 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter
       return;
     }
     quic.collectPathStats(0)
-        .addListener(
-            collected -> {
-              if (!collected.isSuccess()) {
-                close(() -> {});
-                return;
-              }
-              var stats = (QuicConnectionPathStats) collected.getNow();
-              long now = System.nanoTime();
-              long quietNanos = Math.max(QUIET_MIN_NANOS, QUIET_ROUND_TRIPS * stats.rtt());
-              if (stats.sent() == packetsSent && now - sinceNanos >= quietNanos) {
-                close(() -> {});
-                return;
-              }
-              long since = stats.sent() == packetsSent ? sinceNanos : now;
-              quic.eventLoop()
-                  .schedule(
-                      () -> awaitQuiet(stats.sent(), since), quietNanos / 4, TimeUnit.NANOSECONDS);
-            });
+        .addListener(collected -> {
+          if (!collected.isSuccess()) {
+            close(() -> {});
+            return;
+          }
+          var stats = (QuicConnectionPathStats) collected.getNow();
+          long now = System.nanoTime();
+          long quietNanos = Math.max(QUIET_MIN_NANOS, QUIET_ROUND_TRIPS * stats.rtt());
+          if (stats.sent() == packetsSent && now - sinceNanos >= quietNanos) {
+            close(() -> {});
+            return;
+          }
+          long since = stats.sent() == packetsSent ? sinceNanos : now;
+          quic.eventLoop()
+              .schedule(
+                  () -> awaitQuiet(stats.sent(), since), quietNanos / 4, TimeUnit.NANOSECONDS);
+        });
   }
 }

@@ -120,19 +120,18 @@ final class Peer {
     if (state == State.UP && !wasSilent) {
       return; // the usual case, which must not wake the event loop for each packet
     }
-    loop.execute(
-        () -> {
-          OutboundConnection stalled = connection;
-          boolean restarts = state == State.DIALING && wasSilent && closing == null;
-          wasSilent = false;
-          failedDials = 0;
-          nextDialNanos = System.nanoTime();
-          if (restarts && stalled != null) {
-            connection = null;
-            stalled.abandon();
-            dial();
-          }
-        });
+    loop.execute(() -> {
+      OutboundConnection stalled = connection;
+      boolean restarts = state == State.DIALING && wasSilent && closing == null;
+      wasSilent = false;
+      failedDials = 0;
+      nextDialNanos = System.nanoTime();
+      if (restarts && stalled != null) {
+        connection = null;
+        stalled.abandon();
+        dial();
+      }
+    });
   }
 
   /// Thread-safe. Closes the connection without waiting for a timeout, for example because the peer
@@ -145,22 +144,20 @@ final class Peer {
   /// Thread-safe. Reconnects, unless the connection was established after the peer had been silent.
   /// It then leads to the present process, and closing it would lose the first messages.
   void onPeerRestarted() {
-    loop.execute(
-        () -> {
-          if (!wasSilent) {
-            replaceConnection();
-          }
-        });
+    loop.execute(() -> {
+      if (!wasSilent) {
+        replaceConnection();
+      }
+    });
     retryNow();
   }
 
   /// Thread-safe. Closes the connections that the current policy does not accept.
   void revalidate() {
-    loop.execute(
-        () ->
-            Stream.of(connection, predecessor)
-                .filter(Objects::nonNull)
-                .forEach(OutboundConnection::revalidate));
+    loop.execute(() ->
+        Stream.of(connection, predecessor)
+            .filter(Objects::nonNull)
+            .forEach(OutboundConnection::revalidate));
   }
 
   /// Thread-safe. Retires this peer and returns true if nothing is queued, nothing was sent for
@@ -175,13 +172,12 @@ final class Peer {
   /// closes. The future always succeeds.
   Future<Void> close() {
     Promise<Void> done = loop.newPromise();
-    loop.execute(
-        () -> {
-          closing = done;
-          loop.schedule(
-              this::finishClose, context.times().drainTimeout().toMillis(), TimeUnit.MILLISECONDS);
-          closeWhenDrained();
-        });
+    loop.execute(() -> {
+      closing = done;
+      loop.schedule(
+          this::finishClose, context.times().drainTimeout().toMillis(), TimeUnit.MILLISECONDS);
+      closeWhenDrained();
+    });
     return done;
   }
 

@@ -127,13 +127,11 @@ public final class QuicTransport implements AutoCloseable {
   public void reconfigure(TransportConfig other) {
     TransportConfig next = context.config().withReloadableSettingsOf(other);
     context.setConfig(next);
-    clients.forEach(
-        socket ->
-            Sockets.reconfigure(socket, next, QuicCodecs.client(tls, context, socket.eventLoop())));
-    listeners.forEach(
-        socket ->
-            Sockets.reconfigure(
-                socket, next, QuicCodecs.server(tls, context, inbound, socket.eventLoop())));
+    clients.forEach(socket ->
+        Sockets.reconfigure(socket, next, QuicCodecs.client(tls, context, socket.eventLoop())));
+    listeners.forEach(socket ->
+        Sockets.reconfigure(
+            socket, next, QuicCodecs.server(tls, context, inbound, socket.eventLoop())));
   }
 
   /// Passes the packets that arrive at the sockets that are open now through `filter`.

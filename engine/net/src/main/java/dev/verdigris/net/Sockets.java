@@ -70,18 +70,17 @@ final class Sockets {
   static void reconfigure(Channel socket, TransportConfig config, ChannelHandler codec) {
     socket
         .eventLoop()
-        .execute(
-            () -> {
-              ChannelHandler oldCodec = socket.pipeline().last();
-              if (oldCodec == null) {
-                return; // the socket was closed
-              }
-              if (socket.config().getRecvByteBufAllocator() instanceof ResizableAllocator buffers) {
-                buffers.bytes = config.receivedBytesMax();
-              }
-              socket.config().setOption(DONT_FRAGMENT, forbidsFragmentation(config));
-              socket.pipeline().replace(oldCodec, null, codec);
-            });
+        .execute(() -> {
+          ChannelHandler oldCodec = socket.pipeline().last();
+          if (oldCodec == null) {
+            return; // the socket was closed
+          }
+          if (socket.config().getRecvByteBufAllocator() instanceof ResizableAllocator buffers) {
+            buffers.bytes = config.receivedBytesMax();
+          }
+          socket.config().setOption(DONT_FRAGMENT, forbidsFragmentation(config));
+          socket.pipeline().replace(oldCodec, null, codec);
+        });
   }
 
   /// Returns whether IP fragmentation must be disabled, which path MTU discovery requires. If the

@@ -65,14 +65,13 @@ class DeliveryTest {
     var startReading = new CountDownLatch(1);
     var read = new AtomicInteger();
     var slow =
-        new Recorder(
-            stream -> {
-              startReading.await();
-              while (stream.read(Nodes.TIMEOUT) != null) {
-                read.incrementAndGet();
-              }
-              stream.finish();
-            });
+        new Recorder(stream -> {
+          startReading.await();
+          while (stream.read(Nodes.TIMEOUT) != null) {
+            read.incrementAndGet();
+          }
+          stream.finish();
+        });
     var receiver = nodes.start(Nodes.MUTUAL_TLS, slow);
     var sender = nodes.start(Nodes.MUTUAL_TLS, senderEvents);
     try (var stream = sender.openBi(receiver.localAddress(), Nodes.TIMEOUT)) {
@@ -117,11 +116,10 @@ class DeliveryTest {
       assertThatThrownBy(() -> sender.openBi(dead, Duration.ofMillis(50)))
           .isInstanceOf(SocketTimeoutException.class);
       await()
-          .untilAsserted(
-              () ->
-                  assertThat(senderEvents.unreachable)
-                      .extracting(Unreachable::reason)
-                      .containsExactly(Reason.NO_ANSWER));
+          .untilAsserted(() ->
+              assertThat(senderEvents.unreachable)
+                  .extracting(Unreachable::reason)
+                  .containsExactly(Reason.NO_ANSWER));
       assertThat(sender.stats().dials()).isEqualTo(2);
       assertThat(sender.stats().uniDropped()).isEqualTo(1_000);
       assertThat(sender.stats().datagramsDropped()).isEqualTo(1_000);
@@ -141,11 +139,10 @@ class DeliveryTest {
     var second = new Recorder();
     nodes.start(Nodes.config(address), Nodes.MUTUAL_TLS, second);
     await()
-        .untilAsserted(
-            () -> {
-              sender.sendUni(address, bytes("to the second"));
-              assertThat(second.frames).contains("to the second");
-            });
+        .untilAsserted(() -> {
+          sender.sendUni(address, bytes("to the second"));
+          assertThat(second.frames).contains("to the second");
+        });
   }
 
   @Test
@@ -154,29 +151,26 @@ class DeliveryTest {
     var first = nodes.start(Nodes.MUTUAL_TLS, receiverEvents);
     try (var relay = new UdpRelay(first.localAddress())) {
       await()
-          .untilAsserted(
-              () -> {
-                sender.sendUni(relay.address(), bytes("before"));
-                assertThat(receiverEvents.frames).contains("before");
-              });
+          .untilAsserted(() -> {
+            sender.sendUni(relay.address(), bytes("before"));
+            assertThat(receiverEvents.frames).contains("before");
+          });
 
       relay.cut();
       sender.sendUni(relay.address(), bytes("into the void"));
       await()
-          .untilAsserted(
-              () ->
-                  assertThat(senderEvents.unreachable)
-                      .extracting(Unreachable::reason)
-                      .contains(Reason.SILENT));
+          .untilAsserted(() ->
+              assertThat(senderEvents.unreachable)
+                  .extracting(Unreachable::reason)
+                  .contains(Reason.SILENT));
 
       var second = new Recorder();
       relay.restore(nodes.start(Nodes.MUTUAL_TLS, second).localAddress());
       await()
-          .untilAsserted(
-              () -> {
-                sender.sendUni(relay.address(), bytes("after"));
-                assertThat(second.frames).contains("after");
-              });
+          .untilAsserted(() -> {
+            sender.sendUni(relay.address(), bytes("after"));
+            assertThat(second.frames).contains("after");
+          });
     }
   }
 
@@ -187,12 +181,11 @@ class DeliveryTest {
     try (var relay = new UdpRelay(receiver.localAddress())) {
       var offered = new AtomicInteger();
       await()
-          .untilAsserted(
-              () -> {
-                offered.incrementAndGet();
-                sender.sendUni(relay.address(), bytes("before"));
-                assertThat(receiverEvents.frames).contains("before");
-              });
+          .untilAsserted(() -> {
+            offered.incrementAndGet();
+            sender.sendUni(relay.address(), bytes("before"));
+            assertThat(receiverEvents.frames).contains("before");
+          });
 
       relay.cut();
       for (int i = 0; i < 100; i++) {
@@ -200,17 +193,15 @@ class DeliveryTest {
         sender.sendUni(relay.address(), new byte[50_000]);
       }
       await()
-          .untilAsserted(
-              () ->
-                  assertThat(senderEvents.unreachable)
-                      .extracting(Unreachable::reason)
-                      .contains(Reason.SILENT));
+          .untilAsserted(() ->
+              assertThat(senderEvents.unreachable)
+                  .extracting(Unreachable::reason)
+                  .contains(Reason.SILENT));
       await()
-          .untilAsserted(
-              () -> {
-                TransportStats stats = sender.stats();
-                assertThat(stats.uniSent() + stats.uniDropped()).isEqualTo(offered.get());
-              });
+          .untilAsserted(() -> {
+            TransportStats stats = sender.stats();
+            assertThat(stats.uniSent() + stats.uniDropped()).isEqualTo(offered.get());
+          });
     }
   }
 
@@ -265,11 +256,10 @@ class DeliveryTest {
       receiver.reconfigure(narrow);
       sender.reconfigure(narrow);
       await()
-          .untilAsserted(
-              () -> {
-                sender.sendUni(relay.address(), new byte[20_000]);
-                assertThat(receiverEvents.frameCount.get()).isGreaterThan(1);
-              });
+          .untilAsserted(() -> {
+            sender.sendUni(relay.address(), new byte[20_000]);
+            assertThat(receiverEvents.frameCount.get()).isGreaterThan(1);
+          });
       await().until(() -> sender.stats().openOutgoing() == 0);
       assertThat(senderEvents.unreachable).isEmpty();
     }
@@ -278,14 +268,13 @@ class DeliveryTest {
   @Test
   void nothingIsDeliveredAfterARejectedFrame() throws Exception {
     var server =
-        new Recorder(
-            stream -> {
-              stream.read(Nodes.TIMEOUT);
-              stream.write(bytes("one"), Nodes.TIMEOUT);
-              stream.write(bytes("too large"), Nodes.TIMEOUT);
-              stream.write(bytes("two"), Nodes.TIMEOUT);
-              stream.finish();
-            });
+        new Recorder(stream -> {
+          stream.read(Nodes.TIMEOUT);
+          stream.write(bytes("one"), Nodes.TIMEOUT);
+          stream.write(bytes("too large"), Nodes.TIMEOUT);
+          stream.write(bytes("two"), Nodes.TIMEOUT);
+          stream.finish();
+        });
     var address = nodes.start(Nodes.MUTUAL_TLS, server).localAddress();
     try (var stream = nodes.start(Nodes.MUTUAL_TLS, senderEvents).openBi(address, Nodes.TIMEOUT)) {
       stream.setFrameAdmission(size -> size <= 3);
@@ -300,11 +289,10 @@ class DeliveryTest {
     var receiver =
         nodes.start(
             Nodes.MUTUAL_TLS,
-            new Recorder(
-                stream -> {
-                  stream.read(Nodes.TIMEOUT);
-                  stream.reset();
-                }));
+            new Recorder(stream -> {
+              stream.read(Nodes.TIMEOUT);
+              stream.reset();
+            }));
     var sender = nodes.start(Nodes.MUTUAL_TLS, senderEvents);
     try (var stream = sender.openBi(receiver.localAddress(), Nodes.TIMEOUT)) {
       stream.write(bytes("anyone?"), Nodes.TIMEOUT);
@@ -319,14 +307,13 @@ class DeliveryTest {
     var receiver =
         nodes.start(
             Nodes.MUTUAL_TLS,
-            new Recorder(
-                stream -> {
-                  for (int i = 0; i < MANY; i++) {
-                    stream.write(bytes("frame " + i), Nodes.TIMEOUT);
-                  }
-                  stream.write(new byte[5 << 20], Nodes.TIMEOUT);
-                  stream.finish();
-                }));
+            new Recorder(stream -> {
+              for (int i = 0; i < MANY; i++) {
+                stream.write(bytes("frame " + i), Nodes.TIMEOUT);
+              }
+              stream.write(new byte[5 << 20], Nodes.TIMEOUT);
+              stream.finish();
+            }));
     var sender = nodes.start(Nodes.MUTUAL_TLS, senderEvents);
     try (var stream = sender.openBi(receiver.localAddress(), Nodes.TIMEOUT)) {
       stream.finish();

@@ -57,20 +57,18 @@ class DialTimeoutsTest {
       var slow = nodes.start(Nodes.MUTUAL_TLS, new Recorder());
       // Each dial gets only the first packet of the response.
       var answeredDial = new AtomicLong();
-      node.filterPackets(
-          (_, _) -> {
-            long dial = node.stats().dials();
-            return answeredDial.getAndSet(dial) != dial;
-          });
+      node.filterPackets((_, _) -> {
+        long dial = node.stats().dials();
+        return answeredDial.getAndSet(dial) != dial;
+      });
 
       await()
-          .untilAsserted(
-              () -> {
-                node.sendDatagram(slow.localAddress(), bytes("ping"));
-                assertThat(events.unreachable)
-                    .extracting(Unreachable::reason)
-                    .contains(Unreachable.Reason.SLOW_HANDSHAKE);
-              });
+          .untilAsserted(() -> {
+            node.sendDatagram(slow.localAddress(), bytes("ping"));
+            assertThat(events.unreachable)
+                .extracting(Unreachable::reason)
+                .contains(Unreachable.Reason.SLOW_HANDSHAKE);
+          });
     }
   }
 

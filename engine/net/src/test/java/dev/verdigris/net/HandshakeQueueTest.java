@@ -37,13 +37,12 @@ class HandshakeQueueTest {
       var probe = new DatagramPacket(bytes("ping"), 4, socket.localAddress());
       var queue = new HandshakeQueue(loop);
 
-      loop.execute(
-          () -> {
-            queue.execute(() -> send(peer, probe));
-            for (int i = 0; i < STEPS; i++) {
-              queue.execute(() -> events.add("step"));
-            }
-          });
+      loop.execute(() -> {
+        queue.execute(() -> send(peer, probe));
+        for (int i = 0; i < STEPS; i++) {
+          queue.execute(() -> events.add("step"));
+        }
+      });
 
       await().until(() -> events.size() == STEPS + 1);
       assertThat(events.getLast()).isEqualTo("step");

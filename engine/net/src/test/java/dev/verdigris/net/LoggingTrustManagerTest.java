@@ -140,11 +140,10 @@ class LoggingTrustManagerTest {
     assertThat(receiverEvents.frames).isEmpty();
     assertThat(receiverEvents.datagrams).isEmpty();
     await()
-        .untilAsserted(
-            () -> {
-              TransportStats stats = sender.stats();
-              assertThat(stats.uniDropped() + stats.datagramsDropped()).isEqualTo(2);
-            });
+        .untilAsserted(() -> {
+          TransportStats stats = sender.stats();
+          assertThat(stats.uniDropped() + stats.datagramsDropped()).isEqualTo(2);
+        });
     assertThat(sender.stats().dialsFailed()).isEqualTo(1);
     await().untilAsserted(() -> assertThat(receiver.stats().openInbound()).isZero());
   }

@@ -27,15 +27,14 @@ class LongLivedConnectionTest {
   private final Nodes nodes = new Nodes();
   private final Recorder senderEvents = new Recorder();
   private final Recorder receiverEvents =
-      new Recorder(
-          stream -> {
-            for (byte[] frame = stream.read(Nodes.TIMEOUT);
-                frame != null;
-                frame = stream.read(Nodes.TIMEOUT)) {
-              stream.write(frame, Nodes.TIMEOUT);
-            }
-            stream.finish();
-          });
+      new Recorder(stream -> {
+        for (byte[] frame = stream.read(Nodes.TIMEOUT);
+            frame != null;
+            frame = stream.read(Nodes.TIMEOUT)) {
+          stream.write(frame, Nodes.TIMEOUT);
+        }
+        stream.finish();
+      });
 
   private int sent;
 
@@ -56,20 +55,18 @@ class LongLivedConnectionTest {
 
     // The next packet blocks the event loop for most of the idle timeout.
     var isPaused = new AtomicBoolean();
-    sender.filterPackets(
-        (_, _) -> {
-          if (isPaused.compareAndSet(false, true)) {
-            new CompletableFuture<>().completeOnTimeout(true, 7, TimeUnit.SECONDS).join();
-          }
-          return true;
-        });
+    sender.filterPackets((_, _) -> {
+      if (isPaused.compareAndSet(false, true)) {
+        new CompletableFuture<>().completeOnTimeout(true, 7, TimeUnit.SECONDS).join();
+      }
+      return true;
+    });
 
     await()
-        .untilAsserted(
-            () -> {
-              sender.sendUni(receiver.localAddress(), bytes("after"));
-              assertThat(sender.stats().dials()).isGreaterThan(dials);
-            });
+        .untilAsserted(() -> {
+          sender.sendUni(receiver.localAddress(), bytes("after"));
+          assertThat(sender.stats().dials()).isGreaterThan(dials);
+        });
   }
 
   @Test
@@ -97,12 +94,11 @@ class LongLivedConnectionTest {
     }
 
     await()
-        .untilAsserted(
-            () -> {
-              assertThat(receiver.stats().biAccepted()).isEqualTo(STREAMS_PER_CONNECTION - 1);
-              assertThat(receiver.stats().openStreams()).isZero();
-              assertThat(sender.stats().openStreams()).isZero();
-            });
+        .untilAsserted(() -> {
+          assertThat(receiver.stats().biAccepted()).isEqualTo(STREAMS_PER_CONNECTION - 1);
+          assertThat(receiver.stats().openStreams()).isZero();
+          assertThat(sender.stats().openStreams()).isZero();
+        });
     assertThat(sender.stats().dials()).isEqualTo(1);
   }
 
@@ -125,11 +121,10 @@ class LongLivedConnectionTest {
         nodes.start(
             shortIdleTimeout(),
             Nodes.MUTUAL_TLS,
-            new Recorder(
-                stream -> {
-                  inputShutDown.await();
-                  stream.finish();
-                }));
+            new Recorder(stream -> {
+              inputShutDown.await();
+              stream.finish();
+            }));
     try (var peer = new RawPeer(Nodes.MUTUAL_TLS, receiver.localAddress())) {
       peer.write(QuicStreamType.BIDIRECTIONAL, new byte[FrameReader.PREFIX_BYTES], true)
           .shutdownInput(CloseCode.ABANDONED)
@@ -150,19 +145,17 @@ class LongLivedConnectionTest {
 
     await()
         .pollInterval(Duration.ofMillis(1))
-        .until(
-            () -> {
-              send(sender, receiver, 10);
-              return sender.stats().dials() >= 3;
-            });
+        .until(() -> {
+          send(sender, receiver, 10);
+          return sender.stats().dials() >= 3;
+        });
 
     await()
-        .untilAsserted(
-            () -> {
-              assertThat(receiver.stats().openInbound()).isEqualTo(1);
-              assertThat(sender.stats().uniSent()).isEqualTo(sent);
-              assertThat(receiverEvents.frameCount).hasValue(sent);
-            });
+        .untilAsserted(() -> {
+          assertThat(receiver.stats().openInbound()).isEqualTo(1);
+          assertThat(sender.stats().uniSent()).isEqualTo(sent);
+          assertThat(receiverEvents.frameCount).hasValue(sent);
+        });
     assertThat(senderEvents.reachable).hasSize(1);
     assertThat(senderEvents.unreachable).isEmpty();
   }
@@ -177,14 +170,13 @@ class LongLivedConnectionTest {
       await().until(() -> !receiverEvents.connections.isEmpty());
       send(sender, receiver, STREAMS_PER_CONNECTION);
       await()
-          .until(
-              () -> {
-                sender.sendDatagram(receiver.localAddress(), bytes("on which?"));
-                return !receiverEvents
-                    .connections
-                    .getLast()
-                    .equals(receiverEvents.connections.getFirst());
-              });
+          .until(() -> {
+            sender.sendDatagram(receiver.localAddress(), bytes("on which?"));
+            return !receiverEvents
+                .connections
+                .getLast()
+                .equals(receiverEvents.connections.getFirst());
+          });
       await()
           .during(Duration.ofMillis(300)) // long enough for it to have closed
           .until(() -> receiver.stats().openInbound() == 2);
@@ -250,12 +242,11 @@ class LongLivedConnectionTest {
   /// Keeps the connection alive while waiting, because closing it would also close all streams.
   private static void awaitNoStreams(QuicTransport receiver, RawPeer peer) {
     await()
-        .untilAsserted(
-            () -> {
-              peer.datagram(HEARTBEAT);
-              assertThat(receiver.stats().biAccepted()).isEqualTo(1);
-              assertThat(receiver.stats().openStreams()).isZero();
-            });
+        .untilAsserted(() -> {
+          peer.datagram(HEARTBEAT);
+          assertThat(receiver.stats().biAccepted()).isEqualTo(1);
+          assertThat(receiver.stats().openStreams()).isZero();
+        });
     assertThat(peer.isConnected()).isTrue();
   }
 

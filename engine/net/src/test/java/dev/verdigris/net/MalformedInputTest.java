@@ -17,13 +17,12 @@ import org.junit.jupiter.params.provider.EnumSource;
 class MalformedInputTest {
   private final Nodes nodes = new Nodes();
   private final Recorder receiverEvents =
-      new Recorder(
-          stream -> {
-            while (stream.read(Nodes.TIMEOUT) != null) {
-              // reads until the peer finishes or resets the stream
-            }
-            stream.finish();
-          });
+      new Recorder(stream -> {
+        while (stream.read(Nodes.TIMEOUT) != null) {
+          // reads until the peer finishes or resets the stream
+        }
+        stream.finish();
+      });
   private QuicTransport receiver;
   private RawPeer peer;
 

@@ -124,21 +124,19 @@ class QuicTransportTest {
     try (var relay = new UdpRelay(receiver.localAddress())) {
       var large = new byte[1_350]; // fits only after path MTU discovery
       await()
-          .until(
-              () -> {
-                sender.sendDatagram(relay.address(), large);
-                return !receiverEvents.datagrams.isEmpty();
-              });
+          .until(() -> {
+            sender.sendDatagram(relay.address(), large);
+            return !receiverEvents.datagrams.isEmpty();
+          });
 
       relay.limitPacketSize(1_280);
       int messages = 10;
       await()
-          .until(
-              () -> {
-                sender.sendDatagram(relay.address(), bytes("we live"));
-                sender.sendUni(relay.address(), new byte[20_000]);
-                return receiverEvents.frameCount.get() >= messages;
-              });
+          .until(() -> {
+            sender.sendDatagram(relay.address(), bytes("we live"));
+            sender.sendUni(relay.address(), new byte[20_000]);
+            return receiverEvents.frameCount.get() >= messages;
+          });
     }
   }
 
@@ -171,14 +169,13 @@ class QuicTransportTest {
   }
 
   private static void keepBusy(Executor eventLoop, int milliseconds) {
-    eventLoop.execute(
-        () -> {
-          for (long end = System.nanoTime() + 1_000_000; System.nanoTime() < end; ) {
-            Thread.onSpinWait();
-          }
-          if (milliseconds > 1) {
-            keepBusy(eventLoop, milliseconds - 1);
-          }
-        });
+    eventLoop.execute(() -> {
+      for (long end = System.nanoTime() + 1_000_000; System.nanoTime() < end; ) {
+        Thread.onSpinWait();
+      }
+      if (milliseconds > 1) {
+        keepBusy(eventLoop, milliseconds - 1);
+      }
+    });
   }
 }

@@ -62,9 +62,8 @@ final class RawPeer implements AutoCloseable {
     await()
         .pollDelay(Duration.ZERO)
         .pollInterval(Duration.ofMillis(1))
-        .until(
-            () ->
-                connection.eventLoop().submit(() -> connection.peerAllowedStreams(type)).get() > 0);
+        .until(() ->
+            connection.eventLoop().submit(() -> connection.peerAllowedStreams(type)).get() > 0);
   }
 
   void datagram(byte[] bytes) throws Exception {

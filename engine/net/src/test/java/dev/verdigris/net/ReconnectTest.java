@@ -34,11 +34,10 @@ class ReconnectTest {
 
       // Doubling 20 ms would take more than five minutes.
       Nodes.await()
-          .until(
-              () -> {
-                sender.sendDatagram(address, Recorder.bytes("ping"));
-                return sent.unreachable.size() >= 15;
-              });
+          .until(() -> {
+            sender.sendDatagram(address, Recorder.bytes("ping"));
+            return sent.unreachable.size() >= 15;
+          });
     }
   }
 
@@ -71,11 +70,10 @@ class ReconnectTest {
 
   private void deliver(QuicTransport sender, InetSocketAddress to, String text) {
     Nodes.await()
-        .until(
-            () -> {
-              sender.sendDatagram(to, Recorder.bytes(text));
-              return received.datagrams.contains(text);
-            });
+        .until(() -> {
+          sender.sendDatagram(to, Recorder.bytes(text));
+          return received.datagrams.contains(text);
+        });
   }
 
   @Test
@@ -89,11 +87,10 @@ class ReconnectTest {
         Nodes.await().until(() -> !received.datagrams.isEmpty());
         relay.cut();
         Nodes.await()
-            .until(
-                () -> {
-                  sender.sendDatagram(address, Recorder.bytes("during"));
-                  return sender.stats().dials() == 2;
-                });
+            .until(() -> {
+              sender.sendDatagram(address, Recorder.bytes("during"));
+              return sender.stats().dials() == 2;
+            });
 
         sender.retryNow(address);
         sender.retryNow(address);

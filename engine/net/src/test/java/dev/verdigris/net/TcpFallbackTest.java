@@ -26,11 +26,10 @@ class TcpFallbackTest {
   private final Nodes nodes = new Nodes();
   private final Recorder sent = new Recorder();
   private final Recorder received =
-      new Recorder(
-          stream -> {
-            stream.write(new byte[2 << 20], Nodes.TIMEOUT);
-            stream.finish();
-          });
+      new Recorder(stream -> {
+        stream.write(new byte[2 << 20], Nodes.TIMEOUT);
+        stream.finish();
+      });
   private final AtomicBoolean isBlocked = new AtomicBoolean();
 
   @AfterEach
@@ -103,20 +102,19 @@ class TcpFallbackTest {
     var sender = nodes.start(MUTUAL_TLS, sent);
 
     await() // retried if the machine stalls the peer
-        .untilAsserted(
-            () -> {
-              long before = sender.stats().tunnelsOpened();
-              sender.sendDatagram(receiver.localAddress(), bytes("ping"));
-              var later = new CompletableFuture<Long>();
-              var _ =
-                  sender
-                      .eventLoop()
-                      .schedule(
-                          () -> later.complete(sender.stats().tunnelsOpened()),
-                          600,
-                          TimeUnit.MILLISECONDS);
-              assertThat(later.get()).isEqualTo(before);
-            });
+        .untilAsserted(() -> {
+          long before = sender.stats().tunnelsOpened();
+          sender.sendDatagram(receiver.localAddress(), bytes("ping"));
+          var later = new CompletableFuture<Long>();
+          var _ =
+              sender
+                  .eventLoop()
+                  .schedule(
+                      () -> later.complete(sender.stats().tunnelsOpened()),
+                      600,
+                      TimeUnit.MILLISECONDS);
+          assertThat(later.get()).isEqualTo(before);
+        });
   }
 
   /// The kernel accepts TCP connections for a frozen process.
@@ -164,10 +162,9 @@ class TcpFallbackTest {
       QuicTransport sender, InetSocketAddress to, Duration interval, BooleanSupplier condition) {
     await()
         .pollInterval(interval)
-        .until(
-            () -> {
-              sender.sendDatagram(to, bytes("ping"));
-              return condition.getAsBoolean();
-            });
+        .until(() -> {
+          sender.sendDatagram(to, bytes("ping"));
+          return condition.getAsBoolean();
+        });
   }
 }

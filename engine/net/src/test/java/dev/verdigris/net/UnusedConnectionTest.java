@@ -18,15 +18,14 @@ class UnusedConnectionTest {
   private final Nodes nodes = new Nodes();
   private final Recorder sent = new Recorder();
   private final Recorder received =
-      new Recorder(
-          stream -> {
-            for (byte[] frame = stream.read(Nodes.TIMEOUT);
-                frame != null;
-                frame = stream.read(Nodes.TIMEOUT)) {
-              stream.write(frame, Nodes.TIMEOUT);
-            }
-            stream.finish();
-          });
+      new Recorder(stream -> {
+        for (byte[] frame = stream.read(Nodes.TIMEOUT);
+            frame != null;
+            frame = stream.read(Nodes.TIMEOUT)) {
+          stream.write(frame, Nodes.TIMEOUT);
+        }
+        stream.finish();
+      });
 
   @AfterEach
   void close() {

@@ -33,12 +33,11 @@ final class AddedColumns {
     }
     List<AlterTable.Change> changes =
         alter.changes().stream()
-            .map(
-                change ->
-                    change instanceof AlterTable.AddColumn add
-                        ? new AlterTable.AddColumn(
-                            add.ifNotExists(), withCurrentDefault(engine, add.column()), add.span())
-                        : change)
+            .map(change ->
+                change instanceof AlterTable.AddColumn add
+                    ? new AlterTable.AddColumn(
+                        add.ifNotExists(), withCurrentDefault(engine, add.column()), add.span())
+                    : change)
             .toList();
     return new ClusterStatement(
         new AlterTable(alter.ifExists(), alter.schema(), alter.table(), changes, alter.span()),

@@ -64,12 +64,11 @@ final class AlterTableEvaluator {
       case AlterTable.AddColumn add
           when add.column().constraints().stream()
               .anyMatch(Constraint.PrimaryKey.class::isInstance) ->
-          recreate(
-              before ->
-                  with(
-                      before,
-                      Stream.concat(before.columns().stream(), Stream.of(add.column())).toList(),
-                      before.constraints()));
+          recreate(before ->
+              with(
+                  before,
+                  Stream.concat(before.columns().stream(), Stream.of(add.column())).toList(),
+                  before.constraints()));
       case AlterTable.AddColumn add -> {
         if (!add.ifNotExists() || !hasColumn(add.column().name())) {
           runInSqlite(new AlterTable.AddColumn(false, add.column(), add.span()));
@@ -81,13 +80,12 @@ final class AlterTableEvaluator {
         }
       }
       case AlterTable.AddConstraint add ->
-          recreate(
-              before ->
-                  with(
-                      before,
-                      before.columns(),
-                      Stream.concat(before.constraints().stream(), add.constraints().stream())
-                          .toList()));
+          recreate(before ->
+              with(
+                  before,
+                  before.columns(),
+                  Stream.concat(before.constraints().stream(), add.constraints().stream())
+                      .toList()));
       case AlterTable.DropConstraint drop -> {
         CreateTable before = definition();
         CreateTable after = renameConstraint(before, drop.name(), null);
@@ -209,18 +207,16 @@ final class AlterTableEvaluator {
       runInSqlite(
           new AlterTable.DropColumn(false, name, Span.SYNTHETIC)); // let SQLite report the error
     }
-    recreate(
-        before ->
-            with(
-                before,
-                before.columns().stream()
-                    .map(
-                        column ->
-                            column.name().is(name)
-                                ? preserveImplicitDefault(column, change.apply(column))
-                                : column)
-                    .toList(),
-                before.constraints()));
+    recreate(before ->
+        with(
+            before,
+            before.columns().stream()
+                .map(column ->
+                    column.name().is(name)
+                        ? preserveImplicitDefault(column, change.apply(column))
+                        : column)
+                .toList(),
+            before.constraints()));
   }
 
   private ColumnDefinition preserveImplicitDefault(
@@ -244,42 +240,40 @@ final class AlterTableEvaluator {
         table.constraints().stream()
             .filter(Constraint.PrimaryKey.class::isInstance)
             .flatMap(key -> ((Constraint.PrimaryKey) key).columns().stream())
-            .map(
-                term ->
-                    Name.of(
-                        term.expression() instanceof Expression.Column column
-                            ? column.name().text()
-                            : ""))
+            .map(term ->
+                Name.of(
+                    term.expression() instanceof Expression.Column column
+                        ? column.name().text()
+                        : ""))
             .toList();
     List<Name> declaredKey = HiddenKey.declaredKey(table);
     return with(
         table,
         table.columns().stream()
-            .map(
-                column -> {
-                  boolean isKey =
-                      keys.size() == 1 && keys.getFirst().is(column.name())
-                          || column.constraints().stream()
-                              .anyMatch(Constraint.PrimaryKey.class::isInstance);
-                  if (column.constraints().stream().noneMatch(GeneratedDefault::is)) {
-                    return column;
-                  }
-                  if (declaredKey.size() == 1 && declaredKey.getFirst().is(column.name())) {
-                    return hadKey && column.type().equalsIgnoreCase("INTEGER")
-                        ? column
-                        : GeneratedDefault.key(column, column.constraints());
-                  }
-                  if (!isKey) {
-                    // Its values need 64 bits, unless it becomes the key, as in a dump.
-                    return hasKey(table) && column.type().startsWith("pg_int")
-                        ? with(column, "integer", column.constraints())
-                        : column;
-                  }
-                  List<Constraint> others = without(column.constraints(), Constraint.Default.class);
-                  return hadKey && column.type().equalsIgnoreCase("INTEGER")
-                      ? with(column, column.type(), others)
-                      : GeneratedDefault.key(column, others);
-                })
+            .map(column -> {
+              boolean isKey =
+                  keys.size() == 1 && keys.getFirst().is(column.name())
+                      || column.constraints().stream()
+                          .anyMatch(Constraint.PrimaryKey.class::isInstance);
+              if (column.constraints().stream().noneMatch(GeneratedDefault::is)) {
+                return column;
+              }
+              if (declaredKey.size() == 1 && declaredKey.getFirst().is(column.name())) {
+                return hadKey && column.type().equalsIgnoreCase("INTEGER")
+                    ? column
+                    : GeneratedDefault.key(column, column.constraints());
+              }
+              if (!isKey) {
+                // Its values need 64 bits, unless it becomes the key, as in a dump.
+                return hasKey(table) && column.type().startsWith("pg_int")
+                    ? with(column, "integer", column.constraints())
+                    : column;
+              }
+              List<Constraint> others = without(column.constraints(), Constraint.Default.class);
+              return hadKey && column.type().equalsIgnoreCase("INTEGER")
+                  ? with(column, column.type(), others)
+                  : GeneratedDefault.key(column, others);
+            })
             .toList(),
         table.constraints());
   }
@@ -326,13 +320,12 @@ final class AlterTableEvaluator {
     return with(
         table,
         table.columns().stream()
-            .map(
-                column ->
-                    with(
-                        column,
-                        column.type(),
-                        renameConstraint(
-                            column.constraints(), constraint, newName, name, column.name().text())))
+            .map(column ->
+                with(
+                    column,
+                    column.type(),
+                    renameConstraint(
+                        column.constraints(), constraint, newName, name, column.name().text())))
             .toList(),
         renameConstraint(table.constraints(), constraint, newName, name, ""));
   }

@@ -70,15 +70,13 @@ record ClusterElements(
   /// sorts earlier.
   Set<String> takenIndexNames(String table) {
     return indexes(table)
-        .filter(
-            index ->
-                tables().stream()
-                    .filter(this::isLive)
-                    .anyMatch(
-                        other ->
-                            Name.of(index).is(other)
-                                || other.compareTo(table) < 0
-                                    && indexes(other).anyMatch(Name.of(index)::is)))
+        .filter(index ->
+            tables().stream()
+                .filter(this::isLive)
+                .anyMatch(other ->
+                    Name.of(index).is(other)
+                        || other.compareTo(table) < 0
+                            && indexes(other).anyMatch(Name.of(index)::is)))
         .collect(Collectors.toSet());
   }
 
@@ -89,16 +87,14 @@ record ClusterElements(
     var clashing = new HashSet<String>();
     tables().stream()
         .filter(this::isLive)
-        .forEach(
-            table ->
-                names(table)
-                    .forEach(
-                        name -> {
-                          String other = first.putIfAbsent(Name.of(name).folded(), table);
-                          if (other != null) {
-                            clashing.addAll(List.of(other, table));
-                          }
-                        }));
+        .forEach(table ->
+            names(table)
+                .forEach(name -> {
+                  String other = first.putIfAbsent(Name.of(name).folded(), table);
+                  if (other != null) {
+                    clashing.addAll(List.of(other, table));
+                  }
+                }));
     return clashing;
   }
 

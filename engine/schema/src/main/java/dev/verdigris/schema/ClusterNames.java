@@ -79,15 +79,14 @@ final class ClusterNames {
       if (!retired.add(dropped)) {
         return;
       }
-      elements.replaceAll(
-          (id, row) -> {
-            var past = new ArrayList<>(row.past());
-            String definition = row.element().definition();
-            if (definition != null && (dropped.kind() == Kind.TABLE || id.equals(dropped))) {
-              past.add(definition);
-            }
-            return new Row(row.element(), past);
-          });
+      elements.replaceAll((id, row) -> {
+        var past = new ArrayList<>(row.past());
+        String definition = row.element().definition();
+        if (definition != null && (dropped.kind() == Kind.TABLE || id.equals(dropped))) {
+          past.add(definition);
+        }
+        return new Row(row.element(), past);
+      });
     }
 
     /// Returns whether no column was renamed, retired or created again, so that names equal identities.
@@ -144,17 +143,16 @@ final class ClusterNames {
   ClusterNames(SortedMap<String, Rows> rows) {
     this.rows = rows;
     var entries = new ArrayList<Namespace.Entry>();
-    rows.forEach(
-        (identity, table) -> {
-          if (table.ids().contains(SchemaElement.Id.TABLE)) {
-            entries.add(
-                entry(
-                    table,
-                    SchemaElement.Id.TABLE,
-                    identity,
-                    table.definition(SchemaElement.Id.TABLE) != null));
-          }
-        });
+    rows.forEach((identity, table) -> {
+      if (table.ids().contains(SchemaElement.Id.TABLE)) {
+        entries.add(
+            entry(
+                table,
+                SchemaElement.Id.TABLE,
+                identity,
+                table.definition(SchemaElement.Id.TABLE) != null));
+      }
+    });
     this.tables = new Namespace(entries);
   }
 
@@ -218,23 +216,20 @@ final class ClusterNames {
   ClusterElements elements() {
     var byTable = new TreeMap<String, Map<SchemaElement.Id, ClusterTable.Stored>>();
     var identities = new HashMap<String, String>();
-    rows.forEach(
-        (identity, table) -> {
-          String name = tables.nameOf(identity);
-          boolean isPlain = name.equals(identity) && table.arePlain();
-          var elements = new LinkedHashMap<SchemaElement.Id, ClusterTable.Stored>();
-          table
-              .elements()
-              .forEach(
-                  (id, row) -> {
-                    SchemaElement stored = row.element().withDefinition(table.definition(id));
-                    SchemaElement named =
-                        isPlain && !stored.mayHaveForeignKey() ? stored : toNames(stored);
-                    elements.put(named.id(), new ClusterTable.Stored(named, stored, row.past()));
-                  });
-          byTable.put(name, elements);
-          identities.put(name, identity);
-        });
+    rows.forEach((identity, table) -> {
+      String name = tables.nameOf(identity);
+      boolean isPlain = name.equals(identity) && table.arePlain();
+      var elements = new LinkedHashMap<SchemaElement.Id, ClusterTable.Stored>();
+      table
+          .elements()
+          .forEach((id, row) -> {
+            SchemaElement stored = row.element().withDefinition(table.definition(id));
+            SchemaElement named = isPlain && !stored.mayHaveForeignKey() ? stored : toNames(stored);
+            elements.put(named.id(), new ClusterTable.Stored(named, stored, row.past()));
+          });
+      byTable.put(name, elements);
+      identities.put(name, identity);
+    });
     return new ClusterElements(byTable, identities, this);
   }
 
@@ -280,15 +275,14 @@ final class ClusterNames {
     }
     Namespace own = columns(tableIdentity);
     own.displaced()
-        .forEach(
-            (identity, column) ->
-                descriptions.add(
-                    table
-                        + "."
-                        + column
-                        + ": the name "
-                        + own.requestedName(identity)
-                        + " went to another column"));
+        .forEach((identity, column) ->
+            descriptions.add(
+                table
+                    + "."
+                    + column
+                    + ": the name "
+                    + own.requestedName(identity)
+                    + " went to another column"));
     return descriptions;
   }
 }

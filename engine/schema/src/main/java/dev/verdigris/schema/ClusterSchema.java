@@ -191,10 +191,9 @@ public final class ClusterSchema {
     List<String> managed = elements.tables().stream().filter(isFileDefined.negate()).toList();
     Set<String> changedElsewhere =
         managed.stream()
-            .filter(
-                table ->
-                    recheck.contains(table)
-                        || needsReconciling(table, elements, before.get(elements.identity(table))))
+            .filter(table ->
+                recheck.contains(table)
+                    || needsReconciling(table, elements, before.get(elements.identity(table))))
             .collect(Collectors.toSet());
     var parents = new HashSet<>(changedElsewhere);
     for (String table : changedElsewhere) {
@@ -202,12 +201,11 @@ public final class ClusterSchema {
       parents.add(elements.displayName(table));
     }
     return managed.stream()
-        .filter(
-            table ->
-                changedElsewhere.contains(table)
-                    || elements.referencesAny(table, parents)
-                    || referencesDroppedTable(table, elements)
-                    || filesChanged && referencesNonClusterTable(table, elements))
+        .filter(table ->
+            changedElsewhere.contains(table)
+                || elements.referencesAny(table, parents)
+                || referencesDroppedTable(table, elements)
+                || filesChanged && referencesNonClusterTable(table, elements))
         .sorted(Comparator.comparing(table -> !changedElsewhere.contains(table)))
         .toList();
   }
@@ -308,13 +306,12 @@ public final class ClusterSchema {
     return elements.tables().stream()
         .filter(elements::isLive)
         .filter(table -> !isFileDefined.test(table))
-        .anyMatch(
-            table ->
-                !used.contains(Name.of(table).folded())
-                    || elements
-                        .indexes(table)
-                        .filter(index -> !used.contains(Name.of(index).folded()))
-                        .anyMatch(index -> materializer.hasIndex(table, index, elements)));
+        .anyMatch(table ->
+            !used.contains(Name.of(table).folded())
+                || elements
+                    .indexes(table)
+                    .filter(index -> !used.contains(Name.of(index).folded()))
+                    .anyMatch(index -> materializer.hasIndex(table, index, elements)));
   }
 
   /// Returns whether the local table may differ from the cluster schema.
@@ -331,11 +328,10 @@ public final class ClusterSchema {
     return before.values().stream().anyMatch(element -> element.failure() != null)
         || elements.of(table).values().stream()
             .map(ClusterTable.Stored::row)
-            .anyMatch(
-                element -> {
-                  ClusterTable.Applied known = before.get(element.id());
-                  return known == null || !Objects.equals(known.definition(), element.definition());
-                });
+            .anyMatch(element -> {
+              ClusterTable.Applied known = before.get(element.id());
+              return known == null || !Objects.equals(known.definition(), element.definition());
+            });
   }
 
   /// Returns the tables that lack an index locally or are involved in a name clash, since the owner
@@ -345,12 +341,11 @@ public final class ClusterSchema {
     var recheck = new HashSet<>(elements.tablesWithNameClash());
     elements.tables().stream()
         .filter(elements::isLive)
-        .filter(
-            table ->
-                !local
-                    .getOrDefault(table, Map.of())
-                    .keySet()
-                    .containsAll(elements.indexes(table).toList()))
+        .filter(table ->
+            !local
+                .getOrDefault(table, Map.of())
+                .keySet()
+                .containsAll(elements.indexes(table).toList()))
         .forEach(recheck::add);
     return recheck;
   }
@@ -368,14 +363,10 @@ public final class ClusterSchema {
   /// Returns whether a table references one that was not created with DDL.
   private boolean referencesNonClusterTable(String table, ClusterElements elements) {
     return elements.parents(table).stream()
-        .anyMatch(
-            parent ->
-                elements.tables().stream()
-                    .noneMatch(
-                        known ->
-                            parent.is(known)
-                                && !isFileDefined.test(known)
-                                && elements.isLive(known)));
+        .anyMatch(parent ->
+            elements.tables().stream()
+                .noneMatch(known ->
+                    parent.is(known) && !isFileDefined.test(known) && elements.isLive(known)));
   }
 
   /// Runs a client's DDL statement locally. Other nodes apply it when the schema rows reach them.

@@ -248,11 +248,10 @@ final class ClusterTable {
             .filter(identity -> Name.of(name).is(Identities.initialName(identity)))
             .filter(identity -> !isTable || !isErasedCopy(identity))
             .max(Comparator.comparingInt(String::length).thenComparing(Comparator.naturalOrder()))
-            .map(
-                last ->
-                    isTable
-                        ? isComplete(last, SchemaElement.Id.TABLE, elements)
-                        : isComplete(row.table(), SchemaElement.Id.column(last), elements))
+            .map(last ->
+                isTable
+                    ? isComplete(last, SchemaElement.Id.TABLE, elements)
+                    : isComplete(row.table(), SchemaElement.Id.column(last), elements))
             .orElse(true);
     if (!isKnown) {
       throw new SchemaException(
@@ -344,9 +343,8 @@ final class ClusterTable {
     naming.rows(split.dropped()).removals().getOrDefault(removed, Map.of()).keySet().stream()
         .filter(split::isBaseOrLater)
         .findFirst()
-        .map(
-            copy ->
-                Stream.of(split.dropped(), removed.kind() + REMOVED_AFTER + copy, removed.name()))
+        .map(copy ->
+            Stream.of(split.dropped(), removed.kind() + REMOVED_AFTER + copy, removed.name()))
         .map(key -> new RowKey(NAME, PackedKey.pack(key.<SqlValue>map(SqlValue::of).toList())))
         .ifPresent(drop -> recordDrop(drop, split.heir(), ofHeir, _ -> false));
   }

@@ -59,12 +59,11 @@ final class ColumnPairs {
       ClusterNames.Rows table,
       ToLongBiFunction<SchemaElement.Id, ClusterNames> removals) {
     return table.columnsOldestFirst().stream()
-        .filter(
-            column ->
-                rebuild.has(column)
-                    || rebuild.isTableItself()
-                    || !table.retired().contains(SchemaElement.Id.column(column))
-                    || removals.applyAsLong(SchemaElement.Id.column(column), naming) > 0)
+        .filter(column ->
+            rebuild.has(column)
+                || rebuild.isTableItself()
+                || !table.retired().contains(SchemaElement.Id.column(column))
+                || removals.applyAsLong(SchemaElement.Id.column(column), naming) > 0)
         .sorted(Comparator.comparing(column -> !rebuild.has(column)))
         .toList();
   }

@@ -59,33 +59,32 @@ final class DestructiveChanges {
     int before = found.size();
     present
         .columns()
-        .forEach(
-            (name, column) -> {
-              ParsedSchema.Column desired = table.columns().get(name);
-              if (desired == null) {
-                found.put(
-                    "won't remove column without the destructive flag set (table: '"
-                        + table.name()
-                        + "', column: '"
-                        + name
-                        + "'): "
-                        + describeValues(table, name),
-                    location);
-              } else if (!ForeignKeyRules.withoutForeignKeys(desired.definition())
-                  .equals(ForeignKeyRules.withoutForeignKeys(column.definition()))) {
-                found.put(
-                    "won't change column without the destructive flag set (table: '"
-                        + table.name()
-                        + "', column: '"
-                        + name
-                        + "'): "
-                        + describeValues(table, name)
-                        + " and would be converted to '"
-                        + desired.definition()
-                        + "'",
-                    location);
-              }
-            });
+        .forEach((name, column) -> {
+          ParsedSchema.Column desired = table.columns().get(name);
+          if (desired == null) {
+            found.put(
+                "won't remove column without the destructive flag set (table: '"
+                    + table.name()
+                    + "', column: '"
+                    + name
+                    + "'): "
+                    + describeValues(table, name),
+                location);
+          } else if (!ForeignKeyRules.withoutForeignKeys(desired.definition())
+              .equals(ForeignKeyRules.withoutForeignKeys(column.definition()))) {
+            found.put(
+                "won't change column without the destructive flag set (table: '"
+                    + table.name()
+                    + "', column: '"
+                    + name
+                    + "'): "
+                    + describeValues(table, name)
+                    + " and would be converted to '"
+                    + desired.definition()
+                    + "'",
+                location);
+          }
+        });
     if (!ForeignKeyRules.withoutForeignKeys(present.constraints())
         .equals(ForeignKeyRules.withoutForeignKeys(table.constraints()))) {
       found.put(

@@ -44,14 +44,13 @@ final class DroppedDefinitions {
   List<SchemaElement> of(String identity) {
     return sql.query(
             "SELECT kind, name, position, definition FROM " + NAME + " WHERE tbl = ?1", identity)
-        .map(
-            row ->
-                new SchemaElement(
-                    identity,
-                    SchemaElement.Kind.valueOf(row.requireText(0)),
-                    row.requireText(1),
-                    row.columnLong(2),
-                    row.columnText(3)));
+        .map(row ->
+            new SchemaElement(
+                identity,
+                SchemaElement.Kind.valueOf(row.requireText(0)),
+                row.requireText(1),
+                row.columnLong(2),
+                row.columnText(3)));
   }
 
   void remove(String identity) {

@@ -34,40 +34,36 @@ final class DuplicateCheck {
   ///
   /// @throws SchemaException if there are new conflicts
   void rejectNew() {
-    before.forEach(
-        (table, existing) -> {
-          Set<Conflict> added = conflicts(table);
-          added.removeIf(
-              conflict ->
-                  existing.stream()
-                      .anyMatch(
-                          old ->
-                              old.row().equals(conflict.row())
-                                  && old.columns().equals(conflict.columns())));
-          if (!added.isEmpty()) {
-            Conflict first = added.iterator().next();
-            throw new SchemaException(
-                Code.ROWS_DO_NOT_FIT,
-                "table '"
-                    + table
-                    + "' has "
-                    + added.size()
-                    + " rows with the same "
-                    + first.columns()
-                    + " as another row, for example the rows with keys "
-                    + Keys.values(first.row().key())
-                    + " and "
-                    + Keys.values(first.other().key())
-                    + "; update or delete them first. To list them, run: SELECT "
-                    + first.columns()
-                    + ", count(*) FROM "
-                    + Names.quoted(table)
-                    + " GROUP BY "
-                    + first.columns()
-                    + " HAVING count(*) > 1",
-                null,
-                ResultCode.CONSTRAINT_UNIQUE);
-          }
-        });
+    before.forEach((table, existing) -> {
+      Set<Conflict> added = conflicts(table);
+      added.removeIf(conflict ->
+          existing.stream()
+              .anyMatch(old ->
+                  old.row().equals(conflict.row()) && old.columns().equals(conflict.columns())));
+      if (!added.isEmpty()) {
+        Conflict first = added.iterator().next();
+        throw new SchemaException(
+            Code.ROWS_DO_NOT_FIT,
+            "table '"
+                + table
+                + "' has "
+                + added.size()
+                + " rows with the same "
+                + first.columns()
+                + " as another row, for example the rows with keys "
+                + Keys.values(first.row().key())
+                + " and "
+                + Keys.values(first.other().key())
+                + "; update or delete them first. To list them, run: SELECT "
+                + first.columns()
+                + ", count(*) FROM "
+                + Names.quoted(table)
+                + " GROUP BY "
+                + first.columns()
+                + " HAVING count(*) > 1",
+            null,
+            ResultCode.CONSTRAINT_UNIQUE);
+      }
+    });
   }
 }

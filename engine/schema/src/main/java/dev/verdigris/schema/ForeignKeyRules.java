@@ -207,11 +207,10 @@ final class ForeignKeyRules {
   /// Returns a table's constraints and options without foreign keys and constraint names.
   static List<String> withoutForeignKeys(List<String> constraints) {
     return constraints.stream()
-        .filter(
-            declaration ->
-                !declaration.startsWith("FOREIGN KEY")
-                    && !declaration.contains("DEFERRABLE")
-                    && !declaration.startsWith("CONSTRAINT"))
+        .filter(declaration ->
+            !declaration.startsWith("FOREIGN KEY")
+                && !declaration.contains("DEFERRABLE")
+                && !declaration.startsWith("CONSTRAINT"))
         .toList();
   }
 
@@ -226,15 +225,14 @@ final class ForeignKeyRules {
         table.schema(),
         table.name(),
         table.columns().stream()
-            .map(
-                column ->
-                    new ColumnDefinition(
-                        column.name(),
-                        column.type(),
-                        withoutForeignKeys(
-                            listDeclaredKeys(column.constraints(), parents),
-                            keeps.apply(List.of(column.name()))),
-                        column.span()))
+            .map(column ->
+                new ColumnDefinition(
+                    column.name(),
+                    column.type(),
+                    withoutForeignKeys(
+                        listDeclaredKeys(column.constraints(), parents),
+                        keeps.apply(List.of(column.name()))),
+                    column.span()))
             .toList(),
         withoutForeignKeys(
             listDeclaredKeys(table.constraints(), parents),
@@ -248,21 +246,20 @@ final class ForeignKeyRules {
   private static List<Constraint> listDeclaredKeys(
       List<Constraint> constraints, TableLookup parents) {
     var listed = new ArrayList<>(constraints);
-    listed.replaceAll(
-        constraint -> {
-          if (constraint instanceof Constraint.ForeignKey reference && reference.keys().isEmpty()) {
-            ParsedSchema.Table parent = parents.find(reference.table());
-            if (parent != null && DeclaredKeys.hasHiddenKey(parent)) {
-              return new Constraint.ForeignKey(
-                  reference.columns(),
-                  reference.table(),
-                  DeclaredKeys.of(parent),
-                  reference.rules(),
-                  reference.span());
-            }
-          }
-          return constraint;
-        });
+    listed.replaceAll(constraint -> {
+      if (constraint instanceof Constraint.ForeignKey reference && reference.keys().isEmpty()) {
+        ParsedSchema.Table parent = parents.find(reference.table());
+        if (parent != null && DeclaredKeys.hasHiddenKey(parent)) {
+          return new Constraint.ForeignKey(
+              reference.columns(),
+              reference.table(),
+              DeclaredKeys.of(parent),
+              reference.rules(),
+              reference.span());
+        }
+      }
+      return constraint;
+    });
     return listed;
   }
 

@@ -105,17 +105,16 @@ final class LocalNames {
   private Map<String, String> indexesNamed(Collection<String> names, ClusterElements elements) {
     var found = new TreeMap<String, String>();
     ParsedSchema.indexes(engine.sql().connection())
-        .forEach(
-            (name, indexes) -> {
-              ReplicatedTable table = engine.tables().find(name);
-              if (table != null
-                  && !isFileDefined.test(name)
-                  && elements.naming().tables().isLive(table.identity())) {
-                indexes.keySet().stream()
-                    .filter(index -> names.stream().anyMatch(Name.of(index)::is))
-                    .forEach(index -> found.put(index, name));
-              }
-            });
+        .forEach((name, indexes) -> {
+          ReplicatedTable table = engine.tables().find(name);
+          if (table != null
+              && !isFileDefined.test(name)
+              && elements.naming().tables().isLive(table.identity())) {
+            indexes.keySet().stream()
+                .filter(index -> names.stream().anyMatch(Name.of(index)::is))
+                .forEach(index -> found.put(index, name));
+          }
+        });
     return found;
   }
 

@@ -48,11 +48,10 @@ final class LossFinder {
         .filter(rebuild -> rebuild.original().equals(identity) || rebuild.copy().equals(identity))
         .filter(rebuild -> lineage.isDropped(rebuild.original()))
         .filter(rebuild -> isGivenUp(rebuild, wasEmptied))
-        .filter(
-            rebuild ->
-                lineage.hasUnmarkedDrop(identity)
-                    ? hasRows.test(rebuild.original()) || hasRows.test(rebuild.copy())
-                    : wasReplaced(rebuild))
+        .filter(rebuild ->
+            lineage.hasUnmarkedDrop(identity)
+                ? hasRows.test(rebuild.original()) || hasRows.test(rebuild.copy())
+                : wasReplaced(rebuild))
         .findFirst()
         .orElse(null);
   }

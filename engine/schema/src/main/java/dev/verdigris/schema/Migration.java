@@ -46,24 +46,19 @@ public final class Migration {
     }
     present
         .columns()
-        .forEach(
-            (name, column) -> {
-              if (!column.equals(table.columns().get(name))) {
-                throw notAdditive("column " + table.name() + "." + name);
-              }
-            });
+        .forEach((name, column) -> {
+          if (!column.equals(table.columns().get(name))) {
+            throw notAdditive("column " + table.name() + "." + name);
+          }
+        });
     table
         .columns()
-        .forEach(
-            (name, column) -> {
-              if (!present.columns().containsKey(name)) {
-                statements.add(
-                    "ALTER TABLE "
-                        + Names.quoted(table.name())
-                        + " ADD COLUMN "
-                        + column.definition());
-              }
-            });
+        .forEach((name, column) -> {
+          if (!present.columns().containsKey(name)) {
+            statements.add(
+                "ALTER TABLE " + Names.quoted(table.name()) + " ADD COLUMN " + column.definition());
+          }
+        });
   }
 
   private static SchemaException notAdditive(String what) {
@@ -75,17 +70,15 @@ public final class Migration {
   }
 
   private void planIndexes(Map<String, String> desired, Map<String, String> present) {
-    present.forEach(
-        (name, sql) -> {
-          if (!SchemaChange.isSame(sql, desired.get(name))) {
-            statements.add("DROP INDEX " + Names.quoted(name));
-          }
-        });
-    desired.forEach(
-        (name, sql) -> {
-          if (!SchemaChange.isSame(sql, present.get(name))) {
-            statements.add(sql);
-          }
-        });
+    present.forEach((name, sql) -> {
+      if (!SchemaChange.isSame(sql, desired.get(name))) {
+        statements.add("DROP INDEX " + Names.quoted(name));
+      }
+    });
+    desired.forEach((name, sql) -> {
+      if (!SchemaChange.isSame(sql, present.get(name))) {
+        statements.add(sql);
+      }
+    });
   }
 }

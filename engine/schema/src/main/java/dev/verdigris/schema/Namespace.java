@@ -128,11 +128,10 @@ final class Namespace {
     var moved = new TreeMap<>(displaced);
     moved
         .keySet()
-        .removeIf(
-            identity ->
-                !later.isLive(identity)
-                    || later.nameOf(identity).equals(nameOf(identity))
-                    || !later.requestedName(identity).equals(requestedName(identity)));
+        .removeIf(identity ->
+            !later.isLive(identity)
+                || later.nameOf(identity).equals(nameOf(identity))
+                || !later.requestedName(identity).equals(requestedName(identity)));
     return moved;
   }
 

@@ -23,13 +23,12 @@ final class NotNullCheck {
   static void check(Connection connection, ParsedSchema.Table before, ParsedSchema.Table after) {
     after
         .columns()
-        .forEach(
-            (name, column) -> {
-              ParsedSchema.Column old = before.columns().get(name);
-              if (old != null && old.mayBeNull() && !column.mayBeNull()) {
-                require(connection, before.name(), name, Names.quoted(name));
-              }
-            });
+        .forEach((name, column) -> {
+          ParsedSchema.Column old = before.columns().get(name);
+          if (old != null && old.mayBeNull() && !column.mayBeNull()) {
+            require(connection, before.name(), name, Names.quoted(name));
+          }
+        });
     requireStrictTypes(connection, before, after);
   }
 
@@ -38,12 +37,11 @@ final class NotNullCheck {
   static void checkAll(Connection connection, ParsedSchema.Table before, ParsedSchema.Table after) {
     after
         .columns()
-        .forEach(
-            (name, column) -> {
-              if (column.isRequired() && !before.columns().containsKey(name)) {
-                require(connection, before.name(), name, "NULL");
-              }
-            });
+        .forEach((name, column) -> {
+          if (column.isRequired() && !before.columns().containsKey(name)) {
+            require(connection, before.name(), name, "NULL");
+          }
+        });
     check(connection, before, after);
   }
 

@@ -67,22 +67,20 @@ record ParsedSchema(Map<String, Table> tables) {
       boolean isRequired =
           !mayBeNull
               && constraints.stream()
-                  .noneMatch(
-                      constraint ->
-                          constraint instanceof Constraint.Generated
-                              || constraint instanceof Constraint.Default declared
-                                  && !declared.value().isNull());
+                  .noneMatch(constraint ->
+                      constraint instanceof Constraint.Generated
+                          || constraint instanceof Constraint.Default declared
+                              && !declared.value().isNull());
       boolean needsRebuild =
           isRequired
               || constraints.stream()
-                  .anyMatch(
-                      constraint ->
-                          ImplicitDefault.isMarker(constraint)
-                              || constraint instanceof Constraint.Unique
-                              || constraint instanceof Constraint.Generated generated
-                                  && generated.stored()
-                              || constraint instanceof Constraint.Default other
-                                  && !isConstant(other.value()));
+                  .anyMatch(constraint ->
+                      ImplicitDefault.isMarker(constraint)
+                          || constraint instanceof Constraint.Unique
+                          || constraint instanceof Constraint.Generated generated
+                              && generated.stored()
+                          || constraint instanceof Constraint.Default other
+                              && !isConstant(other.value()));
       return new Column(column.sql(), mayBeNull, isRequired, needsRebuild);
     }
 
@@ -162,13 +160,10 @@ record ParsedSchema(Map<String, Table> tables) {
     if (Sql.parse(unqualified) instanceof CreateTable create) {
       create
           .columns()
-          .forEach(
-              column ->
-                  columns.put(
-                      column.name().text(),
-                      keys.contains(column.name().text())
-                          ? Column.ofKey(column)
-                          : Column.of(column)));
+          .forEach(column ->
+              columns.put(
+                  column.name().text(),
+                  keys.contains(column.name().text()) ? Column.ofKey(column) : Column.of(column)));
       create
           .constraints()
           .forEach(constraint -> constraints.add(Column.withoutAutoincrement(constraint).sql()));
@@ -195,13 +190,12 @@ record ParsedSchema(Map<String, Table> tables) {
     }
     var columns = new ArrayList<Expression.Column>();
     Sql.parse(sql)
-        .walk(
-            node -> {
-              if (node instanceof Expression.Column column && column.table() != null) {
-                columns.add(column);
-              }
-              return true;
-            });
+        .walk(node -> {
+          if (node instanceof Expression.Column column && column.table() != null) {
+            columns.add(column);
+          }
+          return true;
+        });
     var text = new StringBuilder(sql);
     columns
         .reversed()

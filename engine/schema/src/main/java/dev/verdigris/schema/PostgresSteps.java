@@ -58,11 +58,9 @@ public record PostgresSteps(List<String> statements, boolean ignoresForeignKeys)
     while (!remaining.isEmpty()) {
       Command.Drop next =
           remaining.stream()
-              .filter(
-                  parent ->
-                      remaining.stream()
-                          .noneMatch(
-                              child -> child != parent && references(connection, child, parent)))
+              .filter(parent ->
+                  remaining.stream()
+                      .noneMatch(child -> child != parent && references(connection, child, parent)))
               .findFirst()
               .orElse(remaining.getFirst());
       remaining.remove(next);

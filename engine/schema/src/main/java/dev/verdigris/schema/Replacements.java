@@ -41,10 +41,8 @@ final class Replacements {
         .filter(each -> each.kind() == Kind.AFTER_RENAME)
         .filter(each -> !renamed.contains(each.table()) || isMarked.test(each))
         .filter(each -> !isCopiedTo.test(each.table(), each.other()) && !isUndone(each))
-        .filter(
-            each ->
-                !naming.tables().isLive(each.other())
-                    || isCopiedTo.test(each.other(), each.table()))
+        .filter(each ->
+            !naming.tables().isLive(each.other()) || isCopiedTo.test(each.other(), each.table()))
         .forEach(this::add);
   }
 

@@ -142,21 +142,19 @@ final class SchemaBuilder implements AutoCloseable {
       TableRules.create(other, sql);
       ParsedSchema.of(other)
           .tables()
-          .forEach(
-              (name, table) -> {
-                ParsedSchema.Table first =
-                    ParsedSchema.of(scratch, name::equals).tables().get(name);
-                if (first == null || !first.hasSameDefinitionAs(table)) {
-                  throw new SchemaException(
-                      Code.DEFINED_TWICE,
-                      "table '"
-                          + name
-                          + "' is defined differently at "
-                          + tables.get(name)
-                          + "; remove one of the two",
-                      location);
-                }
-              });
+          .forEach((name, table) -> {
+            ParsedSchema.Table first = ParsedSchema.of(scratch, name::equals).tables().get(name);
+            if (first == null || !first.hasSameDefinitionAs(table)) {
+              throw new SchemaException(
+                  Code.DEFINED_TWICE,
+                  "table '"
+                      + name
+                      + "' is defined differently at "
+                      + tables.get(name)
+                      + "; remove one of the two",
+                  location);
+            }
+          });
     }
   }
 

@@ -166,13 +166,11 @@ public final class SchemaChange {
     if (existing != null && engine.tables().find(table) != null) {
       indexes.stream()
           .filter(existing.indexes()::containsKey)
-          .forEach(
-              index ->
-                  change.add(
-                      table,
-                      () ->
-                          change.alterations.changeIndex(
-                              table, "DROP INDEX " + Names.quoted(index))));
+          .forEach(index ->
+              change.add(
+                  table,
+                  () ->
+                      change.alterations.changeIndex(table, "DROP INDEX " + Names.quoted(index))));
       change.execute();
     }
   }
@@ -398,10 +396,8 @@ public final class SchemaChange {
         ((CreateTable) Sql.parse(table.sql()))
             .columns().stream()
                 .filter(column -> added.contains(column.name().text()))
-                .filter(
-                    column ->
-                        column.constraints().stream()
-                            .anyMatch(Constraint.Generated.class::isInstance))
+                .filter(column ->
+                    column.constraints().stream().anyMatch(Constraint.Generated.class::isInstance))
                 .map(column -> "count(" + Names.quoted(column.name().text()) + ")")
                 .toList();
     if (counts.isEmpty()) {

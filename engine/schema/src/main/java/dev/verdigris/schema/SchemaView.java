@@ -46,19 +46,18 @@ public record SchemaView(List<Table> tables, Map<String, String> failures, List<
       ParsedSchema.of(
               sql.connection(), name -> !Names.isInternal(name) && replicated.find(name) != null)
           .tables()
-          .forEach(
-              (name, table) -> {
-                var statements = new ArrayList<String>(List.of(table.sql()));
-                statements.addAll(table.indexes().values());
-                tables.add(
-                    new Table(
-                        name,
-                        statements,
-                        naming != null
-                            && naming
-                                .tables()
-                                .isLive(replicated.identities().tables().identityOf(name))));
-              });
+          .forEach((name, table) -> {
+            var statements = new ArrayList<String>(List.of(table.sql()));
+            statements.addAll(table.indexes().values());
+            tables.add(
+                new Table(
+                    name,
+                    statements,
+                    naming != null
+                        && naming
+                            .tables()
+                            .isLive(replicated.identities().tables().identityOf(name))));
+          });
       return naming == null || !ClusterTable.recordsApplied(sql)
           ? new SchemaView(tables, Map.of(), List.of())
           : withDifferences(sql, tables, naming);

@@ -39,12 +39,11 @@ final class SplitFinder {
   /// Compares each dropped identity with the live one that stands for the same table.
   List<Split> splits() {
     return splitTables().stream()
-        .flatMap(
-            identities ->
-                identities.reversed().stream()
-                    .filter(tables::isLive)
-                    .limit(1)
-                    .flatMap(heir -> compareAll(identities, heir)))
+        .flatMap(identities ->
+            identities.reversed().stream()
+                .filter(tables::isLive)
+                .limit(1)
+                .flatMap(heir -> compareAll(identities, heir)))
         .filter(split -> !split.isReversed())
         .toList();
   }
@@ -52,15 +51,13 @@ final class SplitFinder {
   /// Returns the splits in which a client's drop also [applies to a live identity][Split#isHeirObsolete].
   List<Split> obsoleteHeirs() {
     return splitTables().stream()
-        .flatMap(
-            identities ->
-                identities.stream()
-                    .filter(tables::isLive)
-                    .flatMap(
-                        live ->
-                            compareAll(identities, live)
-                                .filter(split -> split.isHeirObsolete(naming))
-                                .limit(1)))
+        .flatMap(identities ->
+            identities.stream()
+                .filter(tables::isLive)
+                .flatMap(live ->
+                    compareAll(identities, live)
+                        .filter(split -> split.isHeirObsolete(naming))
+                        .limit(1)))
         .toList();
   }
 
@@ -106,9 +103,8 @@ final class SplitFinder {
     List<Copy> later =
         lineage.rebuildsAfter(dropped, dropped).stream()
             .filter(copy -> !lineage.hasUnmarkedDrop(copy.identity()))
-            .filter(
-                copy ->
-                    !lineage.isHeirOf(heir, aliased.getOrDefault(copy.identity(), copy.identity())))
+            .filter(copy ->
+                !lineage.isHeirOf(heir, aliased.getOrDefault(copy.identity(), copy.identity())))
             .toList();
     return new Split(dropped, heir, null, later, lineage.rebuildsAfter(heir, heir));
   }
@@ -117,9 +113,8 @@ final class SplitFinder {
   List<String> duplicates() {
     return splitTables().stream()
         .map(identities -> identities.stream().filter(tables::isLive).toList())
-        .flatMap(
-            live ->
-                live.stream().filter(one -> live.stream().anyMatch(other -> yieldsTo(one, other))))
+        .flatMap(live ->
+            live.stream().filter(one -> live.stream().anyMatch(other -> yieldsTo(one, other))))
         .toList();
   }
 
@@ -147,10 +142,9 @@ final class SplitFinder {
         .ofKinds(Kind.AFTER_RENAME)
         .filter(relation -> relation.name().equals(name) && identities.contains(relation.other()))
         .filter(relation -> !successorsOf(relation.table()).contains(relation.other()))
-        .anyMatch(
-            relation ->
-                identities.contains(relation.table())
-                    || lineage.isReplacedBy(relation.other(), relation.table()));
+        .anyMatch(relation ->
+            identities.contains(relation.table())
+                || lineage.isReplacedBy(relation.other(), relation.table()));
   }
 
   private boolean isCreatedAsHeir(String identity) {
@@ -163,12 +157,11 @@ final class SplitFinder {
     var relatives = new HashMap<String, Set<String>>();
     List<Relation> splits =
         links(Kind.COPIED_TO, Kind.HEIR_OF).stream()
-            .filter(
-                link ->
-                    link.kind() == Kind.HEIR_OF
-                        || relatives
-                            .computeIfAbsent(link.table(), replacements()::relatives)
-                            .contains(link.other()))
+            .filter(link ->
+                link.kind() == Kind.HEIR_OF
+                    || relatives
+                        .computeIfAbsent(link.table(), replacements()::relatives)
+                        .contains(link.other()))
             .toList();
     return splits.stream().map(link -> reachable(link.table(), splits, true)).distinct().toList();
   }
@@ -185,14 +178,13 @@ final class SplitFinder {
     Stream<Relation> declared =
         lineage
             .ofKinds(kinds)
-            .map(
-                link ->
-                    new Relation(
-                        link.table(),
-                        link.kind(),
-                        aliasesOf(link.table()).getOrDefault(link.other(), link.other()),
-                        link.name(),
-                        null));
+            .map(link ->
+                new Relation(
+                    link.table(),
+                    link.kind(),
+                    aliasesOf(link.table()).getOrDefault(link.other(), link.other()),
+                    link.name(),
+                    null));
     return Stream.concat(declared, retries()).toList();
   }
 
@@ -203,14 +195,11 @@ final class SplitFinder {
         .ofKinds(Kind.AFTER_DROP)
         .filter(first -> lineage.wasDroppedUnrenamed(first.table()))
         .filter(first -> replacements().of(first.other()).contains(first))
-        .flatMap(
-            first ->
-                replacements().of(first.other()).stream()
-                    .filter(next -> !lineage.wasDroppedUnrenamed(next.table()))
-                    .filter(next -> next.lastCopy() != null)
-                    .map(
-                        next ->
-                            new Relation(first.table(), Kind.COPIED_TO, next.table(), "", null)));
+        .flatMap(first ->
+            replacements().of(first.other()).stream()
+                .filter(next -> !lineage.wasDroppedUnrenamed(next.table()))
+                .filter(next -> next.lastCopy() != null)
+                .map(next -> new Relation(first.table(), Kind.COPIED_TO, next.table(), "", null)));
   }
 
   /// Returns the copies of a table's rebuilds in place for which another node has used another identity,

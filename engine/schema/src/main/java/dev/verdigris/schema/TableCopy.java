@@ -105,13 +105,12 @@ public record TableCopy(int source, int target, Map<String, String> copied, List
 
   private static boolean readsColumn(Expression value) {
     var columns = new ArrayList<Expression.Column>();
-    value.walk(
-        node -> {
-          if (node instanceof Expression.Column column) {
-            columns.add(column);
-          }
-          return true;
-        });
+    value.walk(node -> {
+      if (node instanceof Expression.Column column) {
+        columns.add(column);
+      }
+      return true;
+    });
     return !columns.isEmpty();
   }
 

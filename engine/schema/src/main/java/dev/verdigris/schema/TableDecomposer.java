@@ -61,11 +61,10 @@ final class TableDecomposer {
             with(Name.of(table.name()), create, keys, create.constraints()).sql()));
     table
         .indexes()
-        .forEach(
-            (name, sql) ->
-                elements.add(
-                    new SchemaElement(
-                        table.name(), SchemaElement.Kind.INDEX, name, 0, Sql.parse(sql).sql())));
+        .forEach((name, sql) ->
+            elements.add(
+                new SchemaElement(
+                    table.name(), SchemaElement.Kind.INDEX, name, 0, Sql.parse(sql).sql())));
     return elements;
   }
 
@@ -207,12 +206,11 @@ final class TableDecomposer {
     /// Returns the column definitions. Key columns without a position come first.
     private List<ColumnDefinition> definitions(List<SchemaElement> elements) {
       var definitions = new ArrayList<ColumnDefinition>();
-      keys.forEach(
-          (column, key) -> {
-            if (elements.stream().noneMatch(element -> element.name().equals(column))) {
-              definitions.add(key);
-            }
-          });
+      keys.forEach((column, key) -> {
+        if (elements.stream().noneMatch(element -> element.name().equals(column))) {
+          definitions.add(key);
+        }
+      });
       for (SchemaElement element : elements) {
         ColumnDefinition key = keys.get(element.name());
         if (key != null) {

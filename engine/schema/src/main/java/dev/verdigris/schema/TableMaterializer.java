@@ -67,17 +67,15 @@ final class TableMaterializer {
 
   void loadFailures(
       Map<String, Map<SchemaElement.Id, ClusterTable.Applied>> applied, ClusterElements cluster) {
-    applied.forEach(
-        (identity, elements) ->
-            elements
-                .values()
-                .forEach(
-                    element -> {
-                      String reason = element.failure();
-                      if (reason != null) {
-                        failures.put(cluster.naming().tables().nameOf(identity), reason);
-                      }
-                    }));
+    applied.forEach((identity, elements) ->
+        elements
+            .values()
+            .forEach(element -> {
+              String reason = element.failure();
+              if (reason != null) {
+                failures.put(cluster.naming().tables().nameOf(identity), reason);
+              }
+            }));
   }
 
   /// Creates, renames, alters or drops a local table to match the cluster schema.
@@ -192,11 +190,10 @@ final class TableMaterializer {
     String fileTable =
         engine.tables().present().stream()
             .map(ReplicatedTable::name)
-            .filter(
-                table ->
-                    name.is(table)
-                        && !Names.isInternal(table)
-                        && (isFileDefined.test(table) || !elements.tables().contains(table)))
+            .filter(table ->
+                name.is(table)
+                    && !Names.isInternal(table)
+                    && (isFileDefined.test(table) || !elements.tables().contains(table)))
             .findFirst()
             .orElse(null);
     if (fileTable != null) {
@@ -215,11 +212,10 @@ final class TableMaterializer {
   private ParsedSchema.@Nullable Table clusterDefinition(Name name, ClusterElements elements) {
     return elements.tables().stream()
         .filter(name::is)
-        .map(
-            table -> {
-              TableDecomposer.Composed desired = compose(table, elements);
-              return desired == null ? null : parse(desired);
-            })
+        .map(table -> {
+          TableDecomposer.Composed desired = compose(table, elements);
+          return desired == null ? null : parse(desired);
+        })
         .filter(Objects::nonNull)
         .findFirst()
         .orElse(null);

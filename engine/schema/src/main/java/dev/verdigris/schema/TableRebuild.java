@@ -43,14 +43,13 @@ final class TableRebuild {
     this.original = executor.definitionOf(engine.tables().byId(copy.source()).name());
     this.replacement = executor.definitionOf(engine.tables().byId(copy.target()).name());
     copy.copied()
-        .forEach(
-            (to, from) -> {
-              if (!hasColumn(original, to)
-                  && !hasColumn(replacement, from)
-                  && Collections.frequency(copy.copied().values(), from) == 1) {
-                renames.put(from, to);
-              }
-            });
+        .forEach((to, from) -> {
+          if (!hasColumn(original, to)
+              && !hasColumn(replacement, from)
+              && Collections.frequency(copy.copied().values(), from) == 1) {
+            renames.put(from, to);
+          }
+        });
   }
 
   private static boolean hasColumn(ParsedSchema.Table table, String name) {
@@ -114,10 +113,8 @@ final class TableRebuild {
     return !childrenOf(replacement).isEmpty()
         || connection
             .query(query, original.name())
-            .map(
-                row ->
-                    !Names.isInternal(row.requireText(0))
-                        && name.matcher(row.requireText(1)).find())
+            .map(row ->
+                !Names.isInternal(row.requireText(0)) && name.matcher(row.requireText(1)).find())
             .contains(true);
   }
 

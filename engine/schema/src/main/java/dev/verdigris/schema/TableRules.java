@@ -37,18 +37,16 @@ public final class TableRules {
         Stream.concat(
                 table.constraints().stream(),
                 table.columns().stream().flatMap(column -> column.constraints().stream()))
-            .filter(
-                constraint ->
-                    constraint instanceof Constraint.PrimaryKey key && key.autoincrement())
+            .filter(constraint ->
+                constraint instanceof Constraint.PrimaryKey key && key.autoincrement())
             .map(constraint -> (Constraint.PrimaryKey) constraint)
             .findFirst()
-            .map(
-                key ->
-                    sql.substring(0, key.span().start())
-                        + new Constraint.PrimaryKey(
-                                key.columns(), key.descending(), false, key.conflict(), key.span())
-                            .sql()
-                        + sql.substring(key.span().end()))
+            .map(key ->
+                sql.substring(0, key.span().start())
+                    + new Constraint.PrimaryKey(
+                            key.columns(), key.descending(), false, key.conflict(), key.span())
+                        .sql()
+                    + sql.substring(key.span().end()))
             .orElse(sql);
     connection.exec(adjustedSql);
     forbidNullKeys(connection, table.name().text());
@@ -220,9 +218,8 @@ public final class TableRules {
                 .filter(definition -> definition.name().is(column))
                 .flatMap(definition -> definition.constraints().stream())
                 .filter(Constraint.Collation.class::isInstance)
-                .map(
-                    constraint ->
-                        ((Constraint.Collation) constraint).name().text().toUpperCase(Locale.ROOT))
+                .map(constraint ->
+                    ((Constraint.Collation) constraint).name().text().toUpperCase(Locale.ROOT))
                 .reduce("BINARY", (_, last) -> last);
     if (!columnCollation.equals(collation) || !KEY_COLLATIONS.contains(collation)) {
       throw new SchemaException(

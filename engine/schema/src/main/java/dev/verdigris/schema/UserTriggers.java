@@ -102,11 +102,9 @@ public final class UserTriggers {
       // Foreign key actions would also compile the triggers of other tables.
       engine
           .sql()
-          .withoutForeignKeys(
-              () ->
-                  namesByTable()
-                      .forEach(
-                          (table, names) -> groups.add(new Group(table, names, errorOf(table)))));
+          .withoutForeignKeys(() ->
+              namesByTable()
+                  .forEach((table, names) -> groups.add(new Group(table, names, errorOf(table)))));
     }
     return groups;
   }

@@ -46,9 +46,8 @@ final class ViolationCheck {
         var rows = new CheckedRows(engine.sql(), table);
         for (RowKey row : listed) {
           rows.violations(row.key())
-              .forEach(
-                  violation ->
-                      violatedBefore.add(new Violated(row, violation.check().condition())));
+              .forEach(violation ->
+                  violatedBefore.add(new Violated(row, violation.check().condition())));
         }
       }
     }
@@ -82,20 +81,19 @@ final class ViolationCheck {
     }
     withPlaceholder.addAll(listed(Conflict.Kind.UNIQUE, table.name()));
     var rows = new CheckedRows(engine.sql(), table);
-    rows.forEachSuspect(
-        key -> {
-          var row = new RowKey(table.name(), key);
-          for (CheckedRows.Violation violation : rows.violations(key)) {
-            if (!withPlaceholder.contains(row)
-                && !violatedBefore.contains(new Violated(row, violation.check().condition()))) {
-              throw rejection(
-                  row,
-                  "CHECK constraint failed: " + violation.check().label(),
-                  location,
-                  ResultCode.CONSTRAINT_CHECK);
-            }
-          }
-        });
+    rows.forEachSuspect(key -> {
+      var row = new RowKey(table.name(), key);
+      for (CheckedRows.Violation violation : rows.violations(key)) {
+        if (!withPlaceholder.contains(row)
+            && !violatedBefore.contains(new Violated(row, violation.check().condition()))) {
+          throw rejection(
+              row,
+              "CHECK constraint failed: " + violation.check().label(),
+              location,
+              ResultCode.CONSTRAINT_CHECK);
+        }
+      }
+    });
   }
 
   private static SchemaException rejection(

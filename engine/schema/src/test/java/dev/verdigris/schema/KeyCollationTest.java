@@ -153,10 +153,9 @@ class KeyCollationTest {
     TestDatabase exact = open(databases, 3, "CREATE TABLE x(id TEXT PRIMARY KEY NOT NULL)");
     exact.write("INSERT INTO x VALUES ('Key')");
     sendAll(exact, one);
-    assertThatThrownBy(
-            () ->
-                applySchema(
-                    one, List.of(T, "CREATE TABLE x(id TEXT COLLATE NOCASE PRIMARY KEY NOT NULL)")))
+    assertThatThrownBy(() ->
+            applySchema(
+                one, List.of(T, "CREATE TABLE x(id TEXT COLLATE NOCASE PRIMARY KEY NOT NULL)")))
         .isInstanceOf(SchemaException.class)
         .hasMessageContaining("the key Key");
     applySchema(one, List.of(T, "CREATE TABLE x(id TEXT PRIMARY KEY NOT NULL)"));

@@ -318,9 +318,8 @@ class SchemaChangeTest {
     List<Changeset> changesets = one.read(new Need.Whole(one.actor(), VersionRange.of(1, 9)));
     assertThat(other.apply(changesets).parked())
         .singleElement()
-        .satisfies(
-            parked ->
-                assertThat(parked.reason()).contains("column a is part of the key of table t"));
+        .satisfies(parked ->
+            assertThat(parked.reason()).contains("column a is part of the key of table t"));
     assertThat(other.rows("SELECT name FROM __vg_column"))
         .as("no column was registered")
         .isEqualTo("id b");

@@ -89,9 +89,8 @@ public final class GeneratedDefault {
   /// Returns whether the column is a generated key whose values clients expect to fit in 32 bits.
   public static boolean isInt32Key(ColumnDefinition column) {
     return column.constraints().stream()
-        .anyMatch(
-            each ->
-                each instanceof Constraint.ConstraintName marker && marker.name().is(INT32_MARKER));
+        .anyMatch(each ->
+            each instanceof Constraint.ConstraintName marker && marker.name().is(INT32_MARKER));
   }
 
   /// Returns whether the constraint is a generated default, in PostgreSQL's form or in Verdigris's.

@@ -35,11 +35,10 @@ public final class HiddenKey {
     return table.withElements(
         table.columns().stream().filter(column -> !column.name().is(COLUMN)).toList(),
         table.constraints().stream()
-            .map(
-                constraint ->
-                    constraint instanceof Constraint.Unique key && isDeclaredKey(key)
-                        ? new Constraint.PrimaryKey(key.columns(), false, false, null, key.span())
-                        : constraint)
+            .map(constraint ->
+                constraint instanceof Constraint.Unique key && isDeclaredKey(key)
+                    ? new Constraint.PrimaryKey(key.columns(), false, false, null, key.span())
+                    : constraint)
             .toList());
   }
 
@@ -110,13 +109,12 @@ public final class HiddenKey {
   /// Returns whether a statement adds a primary key.
   public static boolean addsPrimaryKey(AlterTable alter) {
     return alter.changes().stream()
-        .flatMap(
-            change ->
-                switch (change) {
-                  case AlterTable.AddConstraint add -> add.constraints().stream();
-                  case AlterTable.AddColumn add -> add.column().constraints().stream();
-                  default -> Stream.<Constraint>empty();
-                })
+        .flatMap(change ->
+            switch (change) {
+              case AlterTable.AddConstraint add -> add.constraints().stream();
+              case AlterTable.AddColumn add -> add.column().constraints().stream();
+              default -> Stream.<Constraint>empty();
+            })
         .anyMatch(Constraint.PrimaryKey.class::isInstance);
   }
 }

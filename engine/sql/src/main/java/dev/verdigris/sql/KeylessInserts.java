@@ -277,11 +277,10 @@ public final class KeylessInserts {
         end,
         ") SELECT "
             + names.stream()
-                .map(
-                    name ->
-                        name.equals("c" + position)
-                            ? "coalesce(" + name + ", " + generator + ")"
-                            : name)
+                .map(name ->
+                    name.equals("c" + position)
+                        ? "coalesce(" + name + ", " + generator + ")"
+                        : name)
                 .collect(Collectors.joining(", "))
             + " FROM "
             + ROWS_CTE

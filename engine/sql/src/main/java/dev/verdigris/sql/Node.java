@@ -54,11 +54,10 @@ public sealed interface Node
   /// Returns whether this node or one of its descendants satisfies a condition.
   default boolean contains(Predicate<? super Node> condition) {
     var found = new boolean[1];
-    walk(
-        node -> {
-          found[0] = found[0] || condition.test(node);
-          return !found[0];
-        });
+    walk(node -> {
+      found[0] = found[0] || condition.test(node);
+      return !found[0];
+    });
     return found[0];
   }
 

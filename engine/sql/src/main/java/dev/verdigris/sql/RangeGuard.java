@@ -18,11 +18,10 @@ public final class RangeGuard {
   public static ColumnDefinition applyTo(ColumnDefinition column) {
     List<Constraint> constraints =
         column.constraints().stream()
-            .<Constraint>map(
-                constraint ->
-                    constraint instanceof Constraint.Generated generated
-                        ? guarded(generated, column.type())
-                        : constraint)
+            .<Constraint>map(constraint ->
+                constraint instanceof Constraint.Generated generated
+                    ? guarded(generated, column.type())
+                    : constraint)
             .toList();
     return new ColumnDefinition(column.name(), column.type(), constraints, column.span());
   }

@@ -30,11 +30,8 @@ class KeylessInsertsTest {
             .filter(line -> !line.isEmpty())
             .toList();
     return IntStream.range(0, lines.size() / 2)
-        .mapToObj(
-            pair ->
-                new String[] {
-                  lines.get(2 * pair), lines.get(2 * pair + 1).substring("=> ".length())
-                });
+        .mapToObj(pair ->
+            new String[] {lines.get(2 * pair), lines.get(2 * pair + 1).substring("=> ".length())});
   }
 
   static Stream<String> untouched() {

@@ -9,9 +9,8 @@ final class CollationUpcall implements UpcallTarget {
   private static final Pool<CollationUpcall> POOL = new Pool<>(CollationUpcall::new);
 
   final MemorySegment stub =
-      Upcalls.stub(
-          (_, leftBytes, left, rightBytes, right, _) ->
-              compare((int) leftBytes, left, (int) rightBytes, right));
+      Upcalls.stub((_, leftBytes, left, rightBytes, right, _) ->
+          compare((int) leftBytes, left, (int) rightBytes, right));
 
   private Comparator<String> order = Comparator.naturalOrder();
 

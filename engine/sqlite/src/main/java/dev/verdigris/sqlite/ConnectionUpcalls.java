@@ -20,9 +20,8 @@ final class ConnectionUpcalls implements UpcallTarget {
 
   private ConnectionUpcalls() {
     authorizeStub =
-        Upcalls.stub(
-            (_, action, first, second, database, within) ->
-                authorize((int) action, first, second, database, within));
+        Upcalls.stub((_, action, first, second, database, within) ->
+            authorize((int) action, first, second, database, within));
     progressStub = Upcalls.stub((_, _, _, _, _, _) -> progress());
     committedStub = Upcalls.stub((_, _, _, frames, _, _) -> committed((int) frames));
   }

@@ -12,10 +12,8 @@ public final class UnicodeSpaceHint {
   /// @return a hint about the first such character, or an empty string if there is none
   public static String advice(String sql) {
     return sql.codePoints()
-        .filter(
-            c ->
-                c > 0x7F
-                    && (Character.isSpaceChar(c) || c == ZERO_WIDTH_SPACE || c == BYTE_ORDER_MARK))
+        .filter(c ->
+            c > 0x7F && (Character.isSpaceChar(c) || c == ZERO_WIDTH_SPACE || c == BYTE_ORDER_MARK))
         .mapToObj(
             c -> "U+%04X is not whitespace in SQL; replace it with an ordinary space".formatted(c))
         .findFirst()

@@ -288,10 +288,9 @@ class ConnectionTest {
 
   @Test
   void stopConditionExceptionInterruptsQueryAndBecomesCause() {
-    connection.stopWhen(
-        () -> {
-          throw new IllegalArgumentException("condition failed");
-        });
+    connection.stopWhen(() -> {
+      throw new IllegalArgumentException("condition failed");
+    });
     var failure =
         catchThrowableOfType(SqliteException.class, () -> connection.prepare(ENDLESS).step());
     assertThat(failure.isInterrupted()).isTrue();
@@ -306,13 +305,12 @@ class ConnectionTest {
       var running = new CountDownLatch(1);
       try (var executor = Executors.newSingleThreadExecutor()) {
         var denials =
-            executor.submit(
-                () -> {
-                  running.countDown();
-                  for (int i = 0; i < 1_000; i++) {
-                    victim.denyLargeValues();
-                  }
-                });
+            executor.submit(() -> {
+              running.countDown();
+              for (int i = 0; i < 1_000; i++) {
+                victim.denyLargeValues();
+              }
+            });
         running.await();
         victim.close();
         denials.get();
@@ -376,16 +374,15 @@ class ConnectionTest {
   @Test
   void authorizerCanDenyAndIgnoreActions() {
     connection.exec("CREATE TABLE t (a, secret); INSERT INTO t VALUES (1, 2)");
-    connection.authorizer(
-        (action, first, second, database, within) ->
-            switch (action) {
-              case DELETE -> Authorizer.Verdict.DENY;
-              case READ ->
-                  "secret".equals(second) && "main".equals(database)
-                      ? Authorizer.Verdict.IGNORE
-                      : Authorizer.Verdict.ALLOW;
-              default -> Authorizer.Verdict.ALLOW;
-            });
+    connection.authorizer((action, first, second, database, within) ->
+        switch (action) {
+          case DELETE -> Authorizer.Verdict.DENY;
+          case READ ->
+              "secret".equals(second) && "main".equals(database)
+                  ? Authorizer.Verdict.IGNORE
+                  : Authorizer.Verdict.ALLOW;
+          default -> Authorizer.Verdict.ALLOW;
+        });
     var failure =
         catchThrowableOfType(SqliteException.class, () -> connection.prepare("DELETE FROM t"));
     assertThat(failure.isDenied()).isTrue();
@@ -400,10 +397,9 @@ class ConnectionTest {
 
   @Test
   void authorizerExceptionDeniesStatementAndBecomesCause() {
-    connection.authorizer(
-        (_, _, _, _, _) -> {
-          throw new IllegalArgumentException("authorizer failed");
-        });
+    connection.authorizer((_, _, _, _, _) -> {
+      throw new IllegalArgumentException("authorizer failed");
+    });
     assertThatThrownBy(() -> connection.prepare("SELECT 1"))
         .isInstanceOf(SqliteException.class)
         .hasCauseInstanceOf(IllegalArgumentException.class);

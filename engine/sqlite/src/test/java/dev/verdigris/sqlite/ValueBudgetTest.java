@@ -41,11 +41,10 @@ class ValueBudgetTest {
   @Test
   void abortDuringAStepRestoresTheOriginalLimit() {
     connection.setValueBudget(1 << 20);
-    connection.stopWhen(
-        () -> {
-          connection.denyLargeValues();
-          return true;
-        });
+    connection.stopWhen(() -> {
+      connection.denyLargeValues();
+      return true;
+    });
     assertThatThrownBy(
             () -> run("WITH n(i) AS (SELECT 1 UNION ALL SELECT i FROM n) SELECT max(i) FROM n"))
         .isInstanceOf(SqliteException.class);

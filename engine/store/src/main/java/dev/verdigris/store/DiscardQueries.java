@@ -70,14 +70,13 @@ public final class DiscardQueries {
 
   private static boolean readsOnlyDiscards(Select select, @Nullable From from) {
     int[] sources = {0};
-    select.walk(
-        node -> {
-          sources[0] +=
-              node instanceof Select || node instanceof Source || node instanceof Expression.InTable
-                  ? 1
-                  : 0;
-          return true;
-        });
+    select.walk(node -> {
+      sources[0] +=
+          node instanceof Select || node instanceof Source || node instanceof Expression.InTable
+              ? 1
+              : 0;
+      return true;
+    });
     return sources[0] == 2 // the statement and its table
         && from != null
         && from.first() instanceof Source.Table table

@@ -28,12 +28,11 @@ final class MemoryAttribution<K> {
     if (growth >= 0) {
       long total = Math.max(processFaults, faults.values().stream().mapToLong(n -> n).sum());
       otherBytes += growth;
-      faults.forEach(
-          (statement, count) -> {
-            long share = count == 0 ? 0 : (long) ((double) growth * count / total);
-            charges.merge(statement, share, Long::sum);
-            otherBytes -= share;
-          });
+      faults.forEach((statement, count) -> {
+        long share = count == 0 ? 0 : (long) ((double) growth * count / total);
+        charges.merge(statement, share, Long::sum);
+        otherBytes -= share;
+      });
     } else {
       long freed = deduct(-growth, isStopped);
       long fromOthers = Math.min(freed, otherBytes);

@@ -127,17 +127,14 @@ final class StatementWatchdog {
     }
     var next = new HashMap<TrackedStatement, Counter>();
     var faults = new HashMap<TrackedStatement, Long>();
-    threads.forEach(
-        (statement, thread) -> {
-          var now = new Counter(thread, NativeMemory.pageFaults(thread));
-          Counter before = counters.getOrDefault(statement, now);
-          next.put(statement, now);
-          faults.put(
-              statement,
-              before.thread().equals(thread)
-                  ? Math.max(0, now.pageFaults() - before.pageFaults())
-                  : 0);
-        });
+    threads.forEach((statement, thread) -> {
+      var now = new Counter(thread, NativeMemory.pageFaults(thread));
+      Counter before = counters.getOrDefault(statement, now);
+      next.put(statement, now);
+      faults.put(
+          statement,
+          before.thread().equals(thread) ? Math.max(0, now.pageFaults() - before.pageFaults()) : 0);
+    });
     long totalFaults = NativeMemory.processPageFaults();
     long allocated = NativeMemory.allocatedBytes();
     if (counters.isEmpty()) {

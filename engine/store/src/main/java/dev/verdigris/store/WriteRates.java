@@ -100,12 +100,9 @@ public final class WriteRates {
     averages.values().stream()
         .map(average -> average.at(now))
         .sorted(Comparator.comparingDouble(Rate::rowsPerSecond).reversed())
-        .forEachOrdered(
-            rate ->
-                byTable.merge(
-                    new Source(rate.source().actor(), rate.source().table(), ""),
-                    rate,
-                    Rate::plus));
+        .forEachOrdered(rate ->
+            byTable.merge(
+                new Source(rate.source().actor(), rate.source().table(), ""), rate, Rate::plus));
     return byTable.values().stream()
         .filter(rate -> rate.cost() >= ROW_COST_BYTES)
         .sorted(Comparator.comparingDouble(Rate::cost).reversed())

@@ -79,15 +79,13 @@ public final class Loop {
   }
 
   public void start() {
-    thread.execute(
-        () -> {
-          run(
-              () -> {
-                node.start(clock.get(), effectSink);
-                return false;
-              });
-          wake();
-        });
+    thread.execute(() -> {
+      run(() -> {
+        node.start(clock.get(), effectSink);
+        return false;
+      });
+      wake();
+    });
   }
 
   private void wake() {
@@ -206,14 +204,13 @@ public final class Loop {
     var result = new CompletableFuture<T>();
     boolean queued =
         inbox.put(
-            new Inbox.Item.Query(
-                () -> {
-                  try {
-                    result.complete(query.apply(node, clock.get()));
-                  } catch (RuntimeException failure) {
-                    result.completeExceptionally(failure);
-                  }
-                }));
+            new Inbox.Item.Query(() -> {
+              try {
+                result.complete(query.apply(node, clock.get()));
+              } catch (RuntimeException failure) {
+                result.completeExceptionally(failure);
+              }
+            }));
     if (!queued) {
       return null;
     }

@@ -124,13 +124,12 @@ public final class RecordRelay {
   private void continueAnnouncements() {
     var due = new ArrayList<Map.Entry<InetSocketAddress, byte[]>>();
     synchronized (announcements) {
-      announcements.forEach(
-          (space, pending) -> {
-            byte[] frame = encodeRecords(space, pending.records());
-            for (int i = Math.min(pending.peers().size(), ANNOUNCED_PEERS_MAX); i > 0; i--) {
-              due.add(Map.entry(pending.peers().removeFirst(), frame));
-            }
-          });
+      announcements.forEach((space, pending) -> {
+        byte[] frame = encodeRecords(space, pending.records());
+        for (int i = Math.min(pending.peers().size(), ANNOUNCED_PEERS_MAX); i > 0; i--) {
+          due.add(Map.entry(pending.peers().removeFirst(), frame));
+        }
+      });
       announcements.values().removeIf(pending -> pending.peers().isEmpty());
     }
     due.forEach(each -> host.send(each.getKey(), each.getValue()));

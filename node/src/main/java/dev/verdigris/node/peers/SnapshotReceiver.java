@@ -70,12 +70,9 @@ public final class SnapshotReceiver implements AutoCloseable {
       var facts = new SnapshotFacts(settings.database());
       Optional<String> declineReason =
           SnapshotWork.run(_ -> POLICY.reasonToDecline(bytes, facts), () -> {});
-      declineReason.ifPresent(
-          reason ->
-              LOG.log(
-                  Level.INFO,
-                  "declined a snapshot; syncing incrementally instead reason={0}",
-                  reason));
+      declineReason.ifPresent(reason ->
+          LOG.log(
+              Level.INFO, "declined a snapshot; syncing incrementally instead reason={0}", reason));
       return declineReason.isEmpty();
     } catch (IOException | SqliteException | IllegalStateException _) {
       return false; // the next write will report the database error

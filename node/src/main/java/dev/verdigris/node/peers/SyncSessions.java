@@ -98,18 +98,17 @@ public final class SyncSessions implements AutoCloseable {
     session.jobs.add(new Job.Send(first));
     Thread.ofVirtual()
         .name("sync-client-" + id.number())
-        .start(
-            () -> {
-              try (BiStream stream = transport.openBi(address, OPEN_TIMEOUT)) {
-                session.run(stream);
-              } catch (IOException _) {
-                session.reportEnd(SyncEnd.BROKEN);
-              } catch (InterruptedException _) {
-                Thread.currentThread().interrupt();
-              } finally {
-                sessions.remove(id);
-              }
-            });
+        .start(() -> {
+          try (BiStream stream = transport.openBi(address, OPEN_TIMEOUT)) {
+            session.run(stream);
+          } catch (IOException _) {
+            session.reportEnd(SyncEnd.BROKEN);
+          } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+          } finally {
+            sessions.remove(id);
+          }
+        });
   }
 
   /// Runs the server side of a session that a peer has opened.

@@ -68,11 +68,10 @@ record ActorResetHandler(
   }
 
   private void endActorInBackground(long lastSafeVersion) {
-    lockWriter.execute(
-        () -> {
-          endActor(lastSafeVersion);
-          termination.requestActorEndAfterFork();
-        });
+    lockWriter.execute(() -> {
+      endActor(lastSafeVersion);
+      termination.requestActorEndAfterFork();
+    });
   }
 
   private void reportRecovery(List<ActorId> unresolved) {

@@ -586,12 +586,11 @@ final class ActorRuntime implements NodeContext, ReplicaVerifier.Host {
   public void reloadVersionVectors() {
     // The callback runs between two transactions, so later writes also reach the event loop later.
     store()
-        .storedVersionVector(
-            stored -> {
-              var others = new TreeMap<>(stored);
-              others.remove(actor());
-              inbox.submit(new Input.VersionsReloaded(others));
-            });
+        .storedVersionVector(stored -> {
+          var others = new TreeMap<>(stored);
+          others.remove(actor());
+          inbox.submit(new Input.VersionsReloaded(others));
+        });
   }
 
   @Override
@@ -633,11 +632,10 @@ final class ActorRuntime implements NodeContext, ReplicaVerifier.Host {
   }
 
   private void tuneProtocols(ProtocolConfig config) throws InterruptedException {
-    loop.inspect(
-        machine -> {
-          machine.reconfigure(config);
-          return true;
-        });
+    loop.inspect(machine -> {
+      machine.reconfigure(config);
+      return true;
+    });
   }
 
   @Override

@@ -109,14 +109,13 @@ final class ChangeApplier {
     }
     result
         .skippedTriggers()
-        .forEach(
-            (table, error) ->
-                LOG.log(
-                    Level.WARNING,
-                    "merged a remote change without the triggers of its table, which failed;"
-                        + " rebuild the data that they maintain table={0} error={1}",
-                    table,
-                    error));
+        .forEach((table, error) ->
+            LOG.log(
+                Level.WARNING,
+                "merged a remote change without the triggers of its table, which failed;"
+                    + " rebuild the data that they maintain table={0} error={1}",
+                table,
+                error));
     for (ParkedVersion parked : result.parked()) {
       LOG.log(
           Level.WARNING,

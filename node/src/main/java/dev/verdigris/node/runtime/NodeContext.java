@@ -93,9 +93,8 @@ public interface NodeContext {
   /// Returns one member for each other host: the [#members] that have been neither removed nor
   /// replaced by another actor at the same address.
   default List<MemberView> hosts() throws InterruptedException {
-    return inspect(
-        machine ->
-            MemberView.withoutReplaced(machine.membersExceptRemoved(), machine.self().address()));
+    return inspect(machine ->
+        MemberView.withoutReplaced(machine.membersExceptRemoved(), machine.self().address()));
   }
 
   /// Adds what a component has stored about the members in the previous run. A later generation wins.

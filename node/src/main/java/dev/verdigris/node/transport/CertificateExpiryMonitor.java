@@ -39,10 +39,8 @@ public final class CertificateExpiryMonitor {
   public List<NodeProblem> problems(Instant now) {
     return warnings(now)
         .filter(each -> each.kind() != ValidityWarning.Kind.NOT_YET_VALID)
-        .map(
-            each ->
-                new NodeProblem(
-                    ProblemCode.CERTIFICATE_EXPIRING, each.expiringSince(), each.message()))
+        .map(each ->
+            new NodeProblem(ProblemCode.CERTIFICATE_EXPIRING, each.expiringSince(), each.message()))
         .toList();
   }
 

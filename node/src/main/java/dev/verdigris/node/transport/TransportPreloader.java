@@ -19,11 +19,10 @@ public final class TransportPreloader implements AutoCloseable {
 
   private TransportPreloader(GossipSettings config, TransportHandler handler) {
     task =
-        new FutureTask<>(
-            () -> {
-              TlsIdentity identity = Certificates.read(config.tls());
-              return new Prepared(identity, Transports.begin(config, identity, handler));
-            });
+        new FutureTask<>(() -> {
+          TlsIdentity identity = Certificates.read(config.tls());
+          return new Prepared(identity, Transports.begin(config, identity, handler));
+        });
   }
 
   /// Starts the preparation. The native libraries must be loadable by now.

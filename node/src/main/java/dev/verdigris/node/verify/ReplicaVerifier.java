@@ -184,10 +184,9 @@ public final class ReplicaVerifier implements ContentGuard, AutoCloseable {
   }
 
   private ClusterView cluster() throws InterruptedException {
-    return node.inspect(
-        machine ->
-            new ClusterView(
-                machine.self(), machine.membersExceptRemoved(), sessionsOf(machine.self())));
+    return node.inspect(machine ->
+        new ClusterView(
+            machine.self(), machine.membersExceptRemoved(), sessionsOf(machine.self())));
   }
 
   private Function<Identity, ReplicaSession> sessionsOf(Identity self) {
@@ -260,13 +259,12 @@ public final class ReplicaVerifier implements ContentGuard, AutoCloseable {
     PeerStatus status = Objects.requireNonNull(verification.statuses().get(peer.actor()));
     verification
         .unreadableTables()
-        .forEach(
-            (table, error) ->
-                LOG.log(
-                    Level.WARNING,
-                    "cannot read a table to compare it with a peer table={0} reason={1}",
-                    table.name(),
-                    error));
+        .forEach((table, error) ->
+            LOG.log(
+                Level.WARNING,
+                "cannot read a table to compare it with a peer table={0} reason={1}",
+                table.name(),
+                error));
     lastAttemptNanos = System.nanoTime();
     if (status.state() != PeerStatus.State.COMPARED) {
       LOG.log(
@@ -304,12 +302,11 @@ public final class ReplicaVerifier implements ContentGuard, AutoCloseable {
   /// Returns the stored members, which the membership protocol may not list yet after a restart.
   private List<Identity> rememberedMembers() throws InterruptedException {
     List<PersistedMember> stored = node.store().loadMembers();
-    return node.inspect(
-        machine ->
-            stored.stream()
-                .map(member -> member.update().member())
-                .filter(member -> !machine.isRemoved(member.actor()))
-                .toList());
+    return node.inspect(machine ->
+        stored.stream()
+            .map(member -> member.update().member())
+            .filter(member -> !machine.isRemoved(member.actor()))
+            .toList());
   }
 
   private VerifyOptions options() {

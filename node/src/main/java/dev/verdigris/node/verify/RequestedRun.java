@@ -109,12 +109,11 @@ final class RequestedRun extends FindingRecorder {
         .filter(entry -> entry.getValue().table().equalsIgnoreCase(table))
         .map(Map.Entry::getKey)
         .findFirst()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "this node has no replicated table named "
-                        + table
-                        + "; `verdigris db schema` lists the tables"));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "this node has no replicated table named "
+                    + table
+                    + "; `verdigris db schema` lists the tables"));
   }
 
   private String nameOf(TableRef table) {

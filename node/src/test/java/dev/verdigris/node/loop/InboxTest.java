@@ -123,11 +123,10 @@ class InboxTest {
             new Timestamp(1));
     inbox.putLocalChunk(large);
     var second =
-        new FutureTask<>(
-            () -> {
-              inbox.putLocalChunk(version(2));
-              return true;
-            });
+        new FutureTask<>(() -> {
+          inbox.putLocalChunk(version(2));
+          return true;
+        });
     Thread waiting = Thread.ofPlatform().start(second);
     await().atMost(InboxReader.TIMEOUT).until(() -> waiting.getState() == Thread.State.WAITING);
 
@@ -181,14 +180,13 @@ class InboxTest {
   private Thread putInBackground() {
     var failure = new AtomicReference<Throwable>();
     return Thread.ofPlatform()
-        .start(
-            () -> {
-              try {
-                inbox.put(item(new Input.Leave()));
-              } catch (InterruptedException interrupted) {
-                failure.set(interrupted);
-              }
-            });
+        .start(() -> {
+          try {
+            inbox.put(item(new Input.Leave()));
+          } catch (InterruptedException interrupted) {
+            failure.set(interrupted);
+          }
+        });
   }
 
   private static Changeset.Full version(long number) {

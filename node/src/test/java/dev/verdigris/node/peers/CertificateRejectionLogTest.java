@@ -74,10 +74,9 @@ class CertificateRejectionLogTest {
       client.sendUni(server.localAddress(), new byte[1]);
       await()
           .atMost(InboxReader.TIMEOUT)
-          .untilAsserted(
-              () ->
-                  assertThat(expected)
-                      .allSatisfy(text -> assertThat(lines).anyMatch(line -> line.contains(text))));
+          .untilAsserted(() ->
+              assertThat(expected)
+                  .allSatisfy(text -> assertThat(lines).anyMatch(line -> line.contains(text))));
     }
   }
 

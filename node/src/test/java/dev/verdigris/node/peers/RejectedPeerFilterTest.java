@@ -49,11 +49,10 @@ class RejectedPeerFilterTest {
       stranger.setIdentity(oneWay);
       Awaitility.await()
           .atMost(TIMEOUT)
-          .until(
-              () -> {
-                local.sendDatagram(stranger.localAddress(), new byte[1]);
-                return !filter.blocks(ofStranger, local);
-              });
+          .until(() -> {
+            local.sendDatagram(stranger.localAddress(), new byte[1]);
+            return !filter.blocks(ofStranger, local);
+          });
     }
   }
 

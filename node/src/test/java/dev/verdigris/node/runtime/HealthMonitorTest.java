@@ -72,14 +72,13 @@ class HealthMonitorTest {
     try (NodeSupervisor node = start();
         Scheduler.Task _ = monitor(node.current())) {
       Thread.ofVirtual()
-          .start(
-              () -> {
-                try {
-                  node.current().inspect(_ -> released.join());
-                } catch (InterruptedException _) {
-                  Thread.currentThread().interrupt();
-                }
-              });
+          .start(() -> {
+            try {
+              node.current().inspect(_ -> released.join());
+            } catch (InterruptedException _) {
+              Thread.currentThread().interrupt();
+            }
+          });
       assertReportedUntilReleased(ProblemCode.EVENT_LOOP_STALLED);
     }
   }
@@ -94,17 +93,14 @@ class HealthMonitorTest {
       var store = node.current().store();
       await()
           .atMost(Duration.ofMinutes(1))
-          .until(
-              () ->
-                  store.transactUngrouped(Deadline.NONE, _ -> store.blockingWriterJob()).value()
-                      == 0);
+          .until(() ->
+              store.transactUngrouped(Deadline.NONE, _ -> store.blockingWriterJob()).value() == 0);
       Thread.ofVirtual()
-          .start(
-              () ->
-                  node.current()
-                      .store()
-                      .transactUngrouped(
-                          Deadline.NONE, _ -> entered.complete(true) && released.join()));
+          .start(() ->
+              node.current()
+                  .store()
+                  .transactUngrouped(
+                      Deadline.NONE, _ -> entered.complete(true) && released.join()));
       entered.join();
 
       Thread.ofVirtual().start(() -> execute(node.current(), "SELECT 1 WHERE 0"));

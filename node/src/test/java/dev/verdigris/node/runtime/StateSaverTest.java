@@ -20,10 +20,9 @@ class StateSaverTest {
     }
 
     void fail(RuntimeException failure) {
-      outcome.complete(
-          () -> {
-            throw failure;
-          });
+      outcome.complete(() -> {
+        throw failure;
+      });
     }
   }
 

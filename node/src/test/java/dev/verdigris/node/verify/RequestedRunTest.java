@@ -106,14 +106,9 @@ class RequestedRunTest {
       throws InterruptedException {
     List<MemberView> members =
         IntStream.rangeClosed(1, live + DOWN)
-            .mapToObj(
-                i ->
-                    new MemberView(
-                        identity(i),
-                        0,
-                        i <= live ? Liveness.ALIVE : Liveness.DOWN,
-                        List.of(),
-                        null))
+            .mapToObj(i ->
+                new MemberView(
+                    identity(i), 0, i <= live ? Liveness.ALIVE : Liveness.DOWN, List.of(), null))
             .toList();
     var cluster =
         new ClusterView(

@@ -102,15 +102,14 @@ public record PolicyDocument(List<Policy.Rule> rules, SortedSet<String> skipped)
         .filter(each -> each != Access.LIST || resource == Resource.KEY)
         .filter(each -> value instanceof String text && each.label().equalsIgnoreCase(text))
         .findAny()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    title
-                        + " has the policy '"
-                        + value
-                        + "'; expected read, "
-                        + (resource == Resource.KEY ? "list, " : "")
-                        + "write or deny"));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                title
+                    + " has the policy '"
+                    + value
+                    + "'; expected read, "
+                    + (resource == Resource.KEY ? "list, " : "")
+                    + "write or deny"));
   }
 
   /// HCL writes repeated blocks as a list of objects, and its JSON form may do so too.

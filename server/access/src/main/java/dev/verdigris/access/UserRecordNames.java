@@ -41,13 +41,12 @@ public final class UserRecordNames {
   public static Map<String, String> owners(Map<String, String> records) {
     var owners = new TreeMap<String, String>();
     var byAccount = new HashMap<String, String>();
-    records.forEach(
-        (record, account) -> {
-          if (record.startsWith(NAME)) {
-            owners.put(record, record.substring(NAME.length()));
-            byAccount.put(account, record.substring(NAME.length()));
-          }
-        });
+    records.forEach((record, account) -> {
+      if (record.startsWith(NAME)) {
+        owners.put(record, record.substring(NAME.length()));
+        byAccount.put(account, record.substring(NAME.length()));
+      }
+    });
     for (String record : records.keySet()) {
       String user = byAccount.get(record.split("/", 2)[0]);
       if (user != null) {

@@ -122,9 +122,8 @@ class PolicyTest {
             Map.of("namespace", Map.of("default", Map.of())), "top level",
             Map.of("namespace_prefix", Map.of("", Map.of())), "top level");
 
-    cases.forEach(
-        (document, message) ->
-            assertThatThrownBy(() -> PolicyDocument.read(document)).hasMessageContaining(message));
+    cases.forEach((document, message) ->
+        assertThatThrownBy(() -> PolicyDocument.read(document)).hasMessageContaining(message));
   }
 
   @Test

@@ -248,11 +248,10 @@ public sealed interface AdminCommand extends AdminRequest
   /// One version of one actor, as the argument of a command.
   record VersionId(ActorId actor, DbVersion version) {
     private Object toJson() {
-      return FieldWriter.object(
-          json -> {
-            json.put("actor_id", actor.toUuidString());
-            json.put("version", version.value());
-          });
+      return FieldWriter.object(json -> {
+        json.put("actor_id", actor.toUuidString());
+        json.put("version", version.value());
+      });
     }
 
     private static @Nullable VersionId parse(@Nullable Object json) {

@@ -63,19 +63,18 @@ class AdminSocketTest {
     socket =
         AdminSocket.open(
             path(),
-            routes(
-                (command, out) -> {
-                  switch (command) {
-                    case BasicCommand.MEMBERS -> {
-                      out.log("gathering");
-                      out.json(Map.of("id", 1L));
-                      out.json(null);
-                    }
-                    case AdminCommand.SetClusterId(var cluster) -> out.log("cluster " + cluster);
-                    case BasicCommand.REJOIN -> throw new IllegalStateException("not now");
-                    default -> {}
-                  }
-                }));
+            routes((command, out) -> {
+              switch (command) {
+                case BasicCommand.MEMBERS -> {
+                  out.log("gathering");
+                  out.json(Map.of("id", 1L));
+                  out.json(null);
+                }
+                case AdminCommand.SetClusterId(var cluster) -> out.log("cluster " + cluster);
+                case BasicCommand.REJOIN -> throw new IllegalStateException("not now");
+                default -> {}
+              }
+            }));
   }
 
   @AfterEach

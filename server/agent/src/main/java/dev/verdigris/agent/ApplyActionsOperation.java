@@ -28,14 +28,13 @@ final class ApplyActionsOperation {
             .store()
             .applyPendingActions(request.table(), request.isDryRun(), this::awaitMissingWrites)
             .stream()
-            .map(
-                count ->
-                    new ApplyActions.Count(
-                        count.table(),
-                        count.columns(),
-                        count.action(),
-                        count.pending(),
-                        count.applied()))
+            .map(count ->
+                new ApplyActions.Count(
+                    count.table(),
+                    count.columns(),
+                    count.action(),
+                    count.pending(),
+                    count.applied()))
             .toList());
   }
 

@@ -239,9 +239,8 @@ final class ComponentSet implements ComponentContext {
   private List<NodeProblem> componentProblems() {
     return all().stream()
         .flatMap(component -> component.healthProblems().stream())
-        .map(
-            problem ->
-                new NodeProblem(ProblemCode.COMPONENT_FAILING, problem.since(), problem.reason()))
+        .map(problem ->
+            new NodeProblem(ProblemCode.COMPONENT_FAILING, problem.since(), problem.reason()))
         .toList();
   }
 

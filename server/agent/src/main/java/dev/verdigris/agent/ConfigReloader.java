@@ -148,12 +148,11 @@ final class ConfigReloader implements AutoCloseable {
     Stream<EffectiveSetting> fixed =
         initial.settings().stream()
             .filter(key -> !key.isReloadable())
-            .map(
-                key -> {
-                  // has the current origin, such as the line number
-                  EffectiveSetting next = now.get(key.key());
-                  return next != null && next.value().equals(key.value()) ? next : key;
-                });
+            .map(key -> {
+              // has the current origin, such as the line number
+              EffectiveSetting next = now.get(key.key());
+              return next != null && next.value().equals(key.value()) ? next : key;
+            });
     return Stream.concat(fixed, now.values().stream().filter(EffectiveSetting::isReloadable))
         .sorted(Comparator.comparing(EffectiveSetting::key))
         .toList();
@@ -164,14 +163,12 @@ final class ConfigReloader implements AutoCloseable {
   /// `db.schema_paths` or `db.ddl` has changed.
   void poll() {
     if (haveFilesChanged()) {
-      runAndLogErrors(
-          () -> {
-            Optional<Outcome> outcome = reloadUnlessErrorIsUnchanged();
-            if (outcome.isPresent()
-                && !Collections.disjoint(outcome.get().changed(), SCHEMA_KEYS)) {
-              schema.apply(Permission.ADDITIVE);
-            }
-          });
+      runAndLogErrors(() -> {
+        Optional<Outcome> outcome = reloadUnlessErrorIsUnchanged();
+        if (outcome.isPresent() && !Collections.disjoint(outcome.get().changed(), SCHEMA_KEYS)) {
+          schema.apply(Permission.ADDITIVE);
+        }
+      });
     }
   }
 
@@ -196,11 +193,10 @@ final class ConfigReloader implements AutoCloseable {
 
   /// Reloads the configuration and the schema files, and logs the result.
   void reloadAll() {
-    runAndLogErrors(
-        () -> {
-          reload();
-          schema.apply(Permission.ADDITIVE);
-        });
+    runAndLogErrors(() -> {
+      reload();
+      schema.apply(Permission.ADDITIVE);
+    });
   }
 
   private static void runAndLogErrors(Runnable action) {
@@ -275,10 +271,8 @@ final class ConfigReloader implements AutoCloseable {
     Map<String, Optional<Object>> now = values(after, reloadable);
     var keys = new TreeSet<>(old.keySet());
     keys.addAll(now.keySet());
-    keys.removeIf(
-        key ->
-            old.getOrDefault(key, Optional.empty())
-                .equals(now.getOrDefault(key, Optional.empty())));
+    keys.removeIf(key ->
+        old.getOrDefault(key, Optional.empty()).equals(now.getOrDefault(key, Optional.empty())));
     return List.copyOf(keys);
   }
 

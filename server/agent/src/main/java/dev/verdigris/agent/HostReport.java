@@ -56,10 +56,9 @@ final class HostReport {
         view.isEmpty()
             ? fromMembership()
             : view.stream()
-                .map(
-                    each ->
-                        describe(
-                            each.name(), each.actor(), each.address(), each.state(), each.since()));
+                .map(each ->
+                    describe(
+                        each.name(), each.actor(), each.address(), each.state(), each.since()));
     return hosts.sorted(Comparator.comparing(HostReply::name)).toList();
   }
 
@@ -67,13 +66,12 @@ final class HostReport {
   private Stream<HostReply> fromMembership() {
     Map<ActorId, String> names = components.nodeNames();
     return members.values().stream()
-        .map(
-            member -> {
-              ActorId actor = member.identity().actor();
-              String address = member.identity().address().toString();
-              String state = member.liveness().isActive() ? "alive" : "down";
-              return describe(names.getOrDefault(actor, address), actor, address, state, null);
-            });
+        .map(member -> {
+          ActorId actor = member.identity().actor();
+          String address = member.identity().address().toString();
+          String state = member.liveness().isActive() ? "alive" : "down";
+          return describe(names.getOrDefault(actor, address), actor, address, state, null);
+        });
   }
 
   private HostReply describe(

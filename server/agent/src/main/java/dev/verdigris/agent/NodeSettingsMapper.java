@@ -88,10 +88,8 @@ final class NodeSettingsMapper {
     var tables = new TreeMap<String, ReaperConfig.Retention>();
     reaper
         .tables()
-        .forEach(
-            (name, table) ->
-                tables.put(
-                    name, new ReaperConfig.Retention(table.retention(), table.matchFilter())));
+        .forEach((name, table) ->
+            tables.put(name, new ReaperConfig.Retention(table.retention(), table.matchFilter())));
     return new ReaperConfig(reaper.checkInterval(), reaper.rowLimit(), tables, reaper.retention());
   }
 }

@@ -62,13 +62,12 @@ final class RowOperations {
     Map<ActorId, String> names = nodeNames.get();
     List<BlameReply.Cell> cells =
         row.cells().stream()
-            .map(
-                cell ->
-                    new BlameReply.Cell(
-                        cell.column(),
-                        json(cell.value()),
-                        cell.columnVersion(),
-                        json(cell.write(), names)))
+            .map(cell ->
+                new BlameReply.Cell(
+                    cell.column(),
+                    json(cell.value()),
+                    cell.columnVersion(),
+                    json(cell.write(), names)))
             .toList();
     replies.send(
         new BlameReply(

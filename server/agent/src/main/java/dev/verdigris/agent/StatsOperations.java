@@ -106,16 +106,15 @@ record StatsOperations(
   private List<WriterReply> writers() {
     Map<ActorId, String> names = components.nodeNames();
     return node.store().writeRates().busiest(WRITERS_MAX).stream()
-        .map(
-            rate ->
-                new WriterReply(
-                    rate.source().actor().toUuidString(),
-                    names.get(rate.source().actor()),
-                    rate.source().actor().equals(node.actor()),
-                    rate.source().table(),
-                    rate.source().user().isEmpty() ? null : rate.source().user(),
-                    Math.round(rate.rowsPerSecond()),
-                    Math.round(rate.bytesPerSecond())))
+        .map(rate ->
+            new WriterReply(
+                rate.source().actor().toUuidString(),
+                names.get(rate.source().actor()),
+                rate.source().actor().equals(node.actor()),
+                rate.source().table(),
+                rate.source().user().isEmpty() ? null : rate.source().user(),
+                Math.round(rate.rowsPerSecond()),
+                Math.round(rate.bytesPerSecond())))
         .toList();
   }
 

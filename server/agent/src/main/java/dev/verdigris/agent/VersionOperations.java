@@ -86,10 +86,9 @@ record VersionOperations(NodeContext node, Replication store) {
             .toList();
     List<ActorId> mismatched =
         comparison.different().stream()
-            .filter(
-                actor ->
-                    comparison.inMemory().containsKey(actor)
-                        && comparison.readChunks().containsKey(actor))
+            .filter(actor ->
+                comparison.inMemory().containsKey(actor)
+                    && comparison.readChunks().containsKey(actor))
             .toList();
     replies.send(
         new VersionCheckReply(

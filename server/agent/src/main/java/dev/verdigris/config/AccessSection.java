@@ -154,16 +154,15 @@ final class AccessSection implements Section<AccessConfig> {
   public AccessConfig read(Values values) {
     Stream<User> users =
         values.names(USERS).stream()
-            .map(
-                user ->
-                    new User(
-                        values.get(NAME, user),
-                        values.get(ROLE, user),
-                        credentials(PASSWORDS, values, user),
-                        credentials(TOKENS, values, user),
-                        credentials(CERTIFICATES, values, user),
-                        values.get(REGISTER, user),
-                        grants(values, user)));
+            .map(user ->
+                new User(
+                    values.get(NAME, user),
+                    values.get(ROLE, user),
+                    credentials(PASSWORDS, values, user),
+                    credentials(TOKENS, values, user),
+                    credentials(CERTIFICATES, values, user),
+                    values.get(REGISTER, user),
+                    grants(values, user)));
     return new AccessConfig(
         Stream.concat(users, values.find(BEARER_TOKEN).map(User::ofBearerToken).stream()).toList(),
         values.find(AccessKeys.REQUIRED).orElse(null));

@@ -346,10 +346,9 @@ public final class Config {
   @Deprecated
   public List<Effective> keys() {
     return settings.stream()
-        .map(
-            each ->
-                new Effective(
-                    each.key(), each.value(), each.origin(), each.isSecret(), each.isReloadable()))
+        .map(each ->
+            new Effective(
+                each.key(), each.value(), each.origin(), each.isSecret(), each.isReloadable()))
         .toList();
   }
 

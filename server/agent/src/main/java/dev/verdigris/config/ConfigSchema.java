@@ -119,9 +119,8 @@ public final class ConfigSchema {
   /// aliases.
   Optional<ResolvedKey> resolve(List<String> written) {
     return patterns.stream()
-        .filter(
-            pattern ->
-                pattern.parts().size() == written.size() && startsWith(written, pattern.parts()))
+        .filter(pattern ->
+            pattern.parts().size() == written.size() && startsWith(written, pattern.parts()))
         .map(pattern -> new ResolvedKey(pattern.key(), name(pattern, written)))
         .findFirst();
   }
@@ -137,10 +136,9 @@ public final class ConfigSchema {
   /// Returns whether `written` is a section or a table nested in one.
   boolean isTable(List<String> written) {
     return patterns.stream()
-        .anyMatch(
-            pattern ->
-                pattern.parts().size() > written.size()
-                    && startsWith(pattern.parts().subList(0, written.size()), written));
+        .anyMatch(pattern ->
+            pattern.parts().size() > written.size()
+                && startsWith(pattern.parts().subList(0, written.size()), written));
   }
 
   /// Says how to write the [table][#isTable] at `written`, which was given a value instead.
@@ -166,11 +164,10 @@ public final class ConfigSchema {
   /// Returns whether `written` is a table with a fixed name rather than a user-defined one.
   boolean isPredefinedTable(List<String> written) {
     return patterns.stream()
-        .anyMatch(
-            pattern ->
-                pattern.parts().size() > written.size()
-                    && !pattern.parts().subList(0, written.size()).contains(WILDCARD)
-                    && startsWith(pattern.parts().subList(0, written.size()), written));
+        .anyMatch(pattern ->
+            pattern.parts().size() > written.size()
+                && !pattern.parts().subList(0, written.size()).contains(WILDCARD)
+                && startsWith(pattern.parts().subList(0, written.size()), written));
   }
 
   /// Returns whether `path` is `table` or is nested in it.

@@ -164,16 +164,15 @@ public record ConfigSource(
     if (toml.hasErrors()) {
       throw new ConfigException(
           toml.errors().stream()
-              .map(
-                  error ->
-                      fileName
-                          + " line "
-                          + error.position().line()
-                          + " column "
-                          + error.position().column()
-                          + ": "
-                          + error.getMessage()
-                          + advice(String.valueOf(error.getMessage())))
+              .map(error ->
+                  fileName
+                      + " line "
+                      + error.position().line()
+                      + " column "
+                      + error.position().column()
+                      + ": "
+                      + error.getMessage()
+                      + advice(String.valueOf(error.getMessage())))
               .collect(Collectors.joining("\n")));
     }
     return toml;

@@ -51,10 +51,9 @@ final class Environment {
     var filtered = new TreeMap<>(variables);
     filtered
         .keySet()
-        .removeIf(
-            name ->
-                !LOG_LEVEL.contains(name)
-                    && PREFIXES.stream().noneMatch(name.toUpperCase(Locale.ROOT)::startsWith));
+        .removeIf(name ->
+            !LOG_LEVEL.contains(name)
+                && PREFIXES.stream().noneMatch(name.toUpperCase(Locale.ROOT)::startsWith));
     return filtered;
   }
 
@@ -70,28 +69,26 @@ final class Environment {
       }
     }
     var sorted = new TreeMap<>(variables);
-    sorted.forEach(
-        (name, value) -> {
-          String path = name.toLowerCase(Locale.ROOT);
-          int end = path.indexOf("__");
-          if (end > 0 && CORROSION_SECTIONS.contains(path.substring(0, end))) {
-            warnings.add(
-                "environment "
-                    + name
-                    + " is applied as a setting of this node: rename it to "
-                    + PREFIX
-                    + name.toUpperCase(Locale.ROOT)
-                    + ", because other programs may use the unprefixed name");
-            set(name, name, value);
-          }
-        });
+    sorted.forEach((name, value) -> {
+      String path = name.toLowerCase(Locale.ROOT);
+      int end = path.indexOf("__");
+      if (end > 0 && CORROSION_SECTIONS.contains(path.substring(0, end))) {
+        warnings.add(
+            "environment "
+                + name
+                + " is applied as a setting of this node: rename it to "
+                + PREFIX
+                + name.toUpperCase(Locale.ROOT)
+                + ", because other programs may use the unprefixed name");
+        set(name, name, value);
+      }
+    });
     for (String prefix : PREFIXES) {
-      sorted.forEach(
-          (name, value) -> {
-            if (name.toUpperCase(Locale.ROOT).startsWith(prefix)) {
-              set(name, name.substring(prefix.length()), value);
-            }
-          });
+      sorted.forEach((name, value) -> {
+        if (name.toUpperCase(Locale.ROOT).startsWith(prefix)) {
+          set(name, name.substring(prefix.length()), value);
+        }
+      });
     }
     return warnings;
   }

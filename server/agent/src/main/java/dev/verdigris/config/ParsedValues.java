@@ -37,14 +37,13 @@ final class ParsedValues implements Values {
         + ") "
         + IgnoredCorrosionKeys.reason(unknown.name())
             .map(reason -> "has no effect: " + reason)
-            .orElseGet(
-                () ->
-                    "is an unknown key and has no effect"
-                        + settings
-                            .schema()
-                            .suggestKey(unknown.name())
-                            .map(key -> "; did you mean " + key + "?")
-                            .orElse(""));
+            .orElseGet(() ->
+                "is an unknown key and has no effect"
+                    + settings
+                        .schema()
+                        .suggestKey(unknown.name())
+                        .map(key -> "; did you mean " + key + "?")
+                        .orElse(""));
   }
 
   /// Turns the warning about an unknown key into an error.
@@ -94,13 +93,12 @@ final class ParsedValues implements Values {
         path
             + " is missing: "
             + findMisspelling(resolved.key())
-                .map(
-                    setting ->
-                        "is "
-                            + setting.name()
-                            + " ("
-                            + setting.origin()
-                            + ") a misspelling of it? If not, ")
+                .map(setting ->
+                    "is "
+                        + setting.name()
+                        + " ("
+                        + setting.origin()
+                        + ") a misspelling of it? If not, ")
                 .orElse("")
             + "add "
             + path.substring(path.lastIndexOf('.') + 1)
@@ -113,9 +111,8 @@ final class ParsedValues implements Values {
   /// Returns an unknown setting that may be a misspelling of `key`.
   private Optional<Setting> findMisspelling(Key<?> key) {
     return settings.unknown().stream()
-        .filter(
-            setting ->
-                settings.schema().suggestKey(setting.name()).filter(key.path()::equals).isPresent())
+        .filter(setting ->
+            settings.schema().suggestKey(setting.name()).filter(key.path()::equals).isPresent())
         .findFirst();
   }
 
@@ -159,14 +156,13 @@ final class ParsedValues implements Values {
   @Override
   public List<Setting> misspellings(Key<?> key, String... tables) {
     return settings.unknown().stream()
-        .filter(
-            unknown ->
-                Stream.of(tables).anyMatch(table -> ConfigSchema.isIn(table, unknown.name()))
-                    || settings
-                        .schema()
-                        .suggestKey(unknown.name())
-                        .filter(suggestion -> suggestion.startsWith(key.path()))
-                        .isPresent())
+        .filter(unknown ->
+            Stream.of(tables).anyMatch(table -> ConfigSchema.isIn(table, unknown.name()))
+                || settings
+                    .schema()
+                    .suggestKey(unknown.name())
+                    .filter(suggestion -> suggestion.startsWith(key.path()))
+                    .isPresent())
         .toList();
   }
 

@@ -50,15 +50,11 @@ final class RelativePaths {
         isWorkingDirectory(directory)
             ? List.of()
             : pathKeys().stream()
-                .flatMap(
-                    resolved ->
-                        settings.get(resolved).elements().stream()
-                            .filter(RelativePaths::isRelative)
-                            .map(
-                                path ->
-                                    resolved.path()
-                                        + " is "
-                                        + Path.of(text(path)).toAbsolutePath()))
+                .flatMap(resolved ->
+                    settings.get(resolved).elements().stream()
+                        .filter(RelativePaths::isRelative)
+                        .map(path ->
+                            resolved.path() + " is " + Path.of(text(path)).toAbsolutePath()))
                 .toList();
     return examples.isEmpty()
         ? Optional.empty()

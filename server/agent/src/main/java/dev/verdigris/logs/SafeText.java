@@ -11,16 +11,14 @@ final class SafeText {
     }
     var line = new StringBuilder();
     text.chars()
-        .forEach(
-            c -> {
-              switch (c) {
-                case '\n' -> line.append("\\n");
-                case '\r' -> line.append("\\r");
-                case '\t' -> line.append("\\t");
-                default ->
-                    line.append(needsEscape(c) ? "\\u%04x".formatted(c) : Character.toString(c));
-              }
-            });
+        .forEach(c -> {
+          switch (c) {
+            case '\n' -> line.append("\\n");
+            case '\r' -> line.append("\\r");
+            case '\t' -> line.append("\\t");
+            default -> line.append(needsEscape(c) ? "\\u%04x".formatted(c) : Character.toString(c));
+          }
+        });
     return line.toString();
   }
 

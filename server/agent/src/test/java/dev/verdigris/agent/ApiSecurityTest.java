@@ -179,10 +179,9 @@ class ApiSecurityTest {
       await()
           .atMost(TIMEOUT)
           .pollInterval(Duration.ofMillis(1))
-          .untilAsserted(
-              () ->
-                  assertThatThrownBy(() -> node.logIn("victim", "guess"))
-                      .hasMessageContaining("too many failed logins"));
+          .untilAsserted(() ->
+              assertThatThrownBy(() -> node.logIn("victim", "guess"))
+                  .hasMessageContaining("too many failed logins"));
       node.logIn("app", "app").close();
     }
   }

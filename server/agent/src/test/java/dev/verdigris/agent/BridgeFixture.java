@@ -97,13 +97,12 @@ abstract class BridgeFixture {
   static void awaitFlowing(Regions.Gateway... gateways) {
     for (Regions.Gateway gateway : gateways) {
       await()
-          .untilAsserted(
-              () -> {
-                Object status = status(gateway);
-                assertThat(JsonFields.text(status, "state")).as("%s", status).isEqualTo("active");
-                assertThat(JsonFields.objects(JsonFields.at(status, "bridges")))
-                    .allMatch(each -> "flowing".equals(each.get("status")));
-              });
+          .untilAsserted(() -> {
+            Object status = status(gateway);
+            assertThat(JsonFields.text(status, "state")).as("%s", status).isEqualTo("active");
+            assertThat(JsonFields.objects(JsonFields.at(status, "bridges")))
+                .allMatch(each -> "flowing".equals(each.get("status")));
+          });
     }
   }
 
@@ -112,20 +111,18 @@ abstract class BridgeFixture {
     var values = new CopyOnWriteArrayList<Object>();
     StreamOptions options = StreamOptions.DEFAULT.skippingRows().patience(Duration.ZERO);
     Subscription events = node.client().subscribe(Statement.of(sql), options);
-    Thread.startVirtualThread(
-        () -> {
-          try (events) {
-            for (LiveEvent event : events) {
-              if (event instanceof LiveEvent.Change change) {
-                boolean isDelete = change.kind() == LiveEvent.Kind.DELETE;
-                values.add(
-                    isDelete ? "deleted" : Objects.requireNonNull(change.values().getFirst()));
-              }
-            }
-          } catch (ClientException _) {
-            // The node has stopped.
+    Thread.startVirtualThread(() -> {
+      try (events) {
+        for (LiveEvent event : events) {
+          if (event instanceof LiveEvent.Change change) {
+            boolean isDelete = change.kind() == LiveEvent.Kind.DELETE;
+            values.add(isDelete ? "deleted" : Objects.requireNonNull(change.values().getFirst()));
           }
-        });
+        }
+      } catch (ClientException _) {
+        // The node has stopped.
+      }
+    });
     return values;
   }
 }

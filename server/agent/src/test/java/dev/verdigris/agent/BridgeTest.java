@@ -30,14 +30,13 @@ class BridgeTest extends BridgeFixture {
     String versions = "SELECT crsql_db_version()";
     await()
         .during(Duration.ofSeconds(2))
-        .until(
-            () -> {
-              List<String> now =
-                  Stream.of(eu.regional(), eu.global(), us.regional(), us.global())
-                      .map(node -> node.query(versions).getFirst())
-                      .toList();
-              return now.equals(last.getAndSet(now));
-            });
+        .until(() -> {
+          List<String> now =
+              Stream.of(eu.regional(), eu.global(), us.regional(), us.global())
+                  .map(node -> node.query(versions).getFirst())
+                  .toList();
+          return now.equals(last.getAndSet(now));
+        });
   }
 
   @Test

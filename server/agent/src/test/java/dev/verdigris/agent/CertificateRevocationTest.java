@@ -81,10 +81,9 @@ class CertificateRevocationTest {
       await()
           .atMost(Duration.ofMinutes(1))
           .pollInterval(Duration.ofMillis(500))
-          .untilAsserted(
-              () ->
-                  assertThatThrownBy(() -> logIn(agent, "good").close())
-                      .isInstanceOf(SQLException.class));
+          .untilAsserted(() ->
+              assertThatThrownBy(() -> logIn(agent, "good").close())
+                  .isInstanceOf(SQLException.class));
       logIn(agent, "stolen").close(); // the new list no longer has it
     }
   }

@@ -138,12 +138,11 @@ class ClonedNodeTest {
         await()
             .atMost(TIMEOUT)
             .ignoreExceptions() // the store is closed while the node restarts as a new actor
-            .untilAsserted(
-                () ->
-                    assertThat(values(agent))
-                        .isEqualTo(
-                            "inserted by clone,inserted by original,"
-                                + "updated by clone,updated by original"));
+            .untilAsserted(() ->
+                assertThat(values(agent))
+                    .isEqualTo(
+                        "inserted by clone,inserted by original,"
+                            + "updated by clone,updated by original"));
       }
       assertThat(cluster.agent(2).actor()).isNotEqualTo(cluster.agent(1).actor());
     }

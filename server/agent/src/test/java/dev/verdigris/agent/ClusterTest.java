@@ -82,12 +82,11 @@ class ClusterTest {
       await()
           .atMost(TIMEOUT)
           .pollInterval(Duration.ofMillis(1))
-          .until(
-              () -> {
-                String count = read(cluster.agent(1), "SELECT count(*) FROM t");
-                assertThat(count).isIn("0", "10000");
-                return count.equals("10000");
-              });
+          .until(() -> {
+            String count = read(cluster.agent(1), "SELECT count(*) FROM t");
+            assertThat(count).isIn("0", "10000");
+            return count.equals("10000");
+          });
     }
   }
 

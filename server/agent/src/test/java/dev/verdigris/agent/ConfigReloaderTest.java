@@ -314,11 +314,10 @@ class ConfigReloaderTest {
       assertThat(agent.metricsAddress()).isNotNull();
       await()
           .atMost(Duration.ofMinutes(1))
-          .untilAsserted(
-              () ->
-                  assertThat(backups)
-                      .as("backups of the database that is currently open")
-                      .isDirectoryContaining("glob:**/state-*.db"));
+          .untilAsserted(() ->
+              assertThat(backups)
+                  .as("backups of the database that is currently open")
+                  .isDirectoryContaining("glob:**/state-*.db"));
 
       write("");
       agent.reload();

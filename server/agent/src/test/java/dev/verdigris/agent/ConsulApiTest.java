@@ -98,12 +98,11 @@ class ConsulApiTest {
     int metricsPort = Objects.requireNonNull(agent.metricsAddress()).getPort();
     await()
         .atMost(Duration.ofMinutes(1))
-        .until(
-            () ->
-                send(metricsPort, "GET", "/metrics", "")
-                    .join()
-                    .body()
-                    .contains("\nverdigris_consul_api_watchers " + count));
+        .until(() ->
+            send(metricsPort, "GET", "/metrics", "")
+                .join()
+                .body()
+                .contains("\nverdigris_consul_api_watchers " + count));
   }
 
   @Test

@@ -182,16 +182,15 @@ class ConsulTest {
             parameters.setSSLParameters(strict);
           }
         });
-    RESPONSES.forEach(
-        (path, response) ->
-            server.createContext(
-                path,
-                exchange -> {
-                  byte[] body = response.getBytes(StandardCharsets.UTF_8);
-                  exchange.sendResponseHeaders(200, body.length);
-                  exchange.getResponseBody().write(body);
-                  exchange.close();
-                }));
+    RESPONSES.forEach((path, response) ->
+        server.createContext(
+            path,
+            exchange -> {
+              byte[] body = response.getBytes(StandardCharsets.UTF_8);
+              exchange.sendResponseHeaders(200, body.length);
+              exchange.getResponseBody().write(body);
+              exchange.close();
+            }));
     server.start();
     return server;
   }

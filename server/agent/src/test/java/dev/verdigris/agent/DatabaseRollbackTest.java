@@ -45,23 +45,22 @@ class DatabaseRollbackTest {
   private static void awaitRows(Agent agent, String ids) {
     await()
         .atMost(TIMEOUT)
-        .untilAsserted(
-            () ->
-                assertThat(
-                        agent
-                            .store()
-                            .<String, RuntimeException>query(
-                                Deadline.after(TIMEOUT),
-                                session -> {
-                                  try (Statement row =
-                                      session.prepare(
-                                          "SELECT ifnull(group_concat(id), '')"
-                                              + " FROM (SELECT id FROM t ORDER BY id)")) {
-                                    row.step();
-                                    return String.valueOf(row.columnText(0));
-                                  }
-                                }))
-                    .isEqualTo(ids));
+        .untilAsserted(() ->
+            assertThat(
+                    agent
+                        .store()
+                        .<String, RuntimeException>query(
+                            Deadline.after(TIMEOUT),
+                            session -> {
+                              try (Statement row =
+                                  session.prepare(
+                                      "SELECT ifnull(group_concat(id), '')"
+                                          + " FROM (SELECT id FROM t ORDER BY id)")) {
+                                row.step();
+                                return String.valueOf(row.columnText(0));
+                              }
+                            }))
+                .isEqualTo(ids));
   }
 
   @ParameterizedTest

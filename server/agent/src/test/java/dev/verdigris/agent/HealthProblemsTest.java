@@ -236,36 +236,31 @@ class HealthProblemsTest {
       agent.node().catchUp().awaitReady();
       try {
         var _ =
-            threads.submit(
-                () ->
-                    agent
-                        .node()
-                        .inspect(
-                            _ -> {
-                              blocked.countDown();
-                              return released.join();
-                            }));
+            threads.submit(() ->
+                agent
+                    .node()
+                    .inspect(_ -> {
+                      blocked.countDown();
+                      return released.join();
+                    }));
         var _ =
-            threads.submit(
-                () ->
-                    agent
-                        .store()
-                        .transactUngrouped(
-                            Deadline.NONE,
-                            _ -> {
-                              blocked.countDown();
-                              return released.join();
-                            }));
+            threads.submit(() ->
+                agent
+                    .store()
+                    .transactUngrouped(
+                        Deadline.NONE,
+                        _ -> {
+                          blocked.countDown();
+                          return released.join();
+                        }));
         blocked.await();
         assertThat(health(agent, "").body()).contains("\"problems\":[");
         assertThat(metrics(agent)).contains("verdigris_problem");
         agent
             .node()
             .problems()
-            .addSource(
-                () ->
-                    List.of(
-                        new NodeProblem(ProblemCode.EVENT_LOOP_STALLED, Instant.now(), "blocked")));
+            .addSource(() ->
+                List.of(new NodeProblem(ProblemCode.EVENT_LOOP_STALLED, Instant.now(), "blocked")));
         assertThat(statuses(agent)).containsExactly(503, 503, 503);
         assertThatThrownBy(() -> admin("a", BasicCommand.HEALTH)).hasMessageContaining("unhealthy");
       } finally {
@@ -304,10 +299,9 @@ class HealthProblemsTest {
       await()
           .atMost(Duration.ofMinutes(1))
           .during(Duration.ofSeconds(3))
-          .untilAsserted(
-              () ->
-                  assertThat(Map.entry(Files.readString(target), isPublishing.isDone()))
-                      .isEqualTo(Map.entry("good", false)));
+          .untilAsserted(() ->
+              assertThat(Map.entry(Files.readString(target), isPublishing.isDone()))
+                  .isEqualTo(Map.entry("good", false)));
       assertThatThrownBy(() -> new ApiRows(api(node)).query(Statement.of("SELECT 1")))
           .hasMessageContaining("not_caught_up");
 
@@ -338,12 +332,11 @@ class HealthProblemsTest {
       write(peer, "INSERT INTO t VALUES (1, 'a'), (2, 'b')");
       var waiting = new CompletableFuture<Boolean>();
       Future<?> command =
-          threads.submit(
-              () ->
-                  new LiveTemplates(
-                          _ -> new HttpQuerySource(api(empty), () -> waiting.complete(true)),
-                          new TemplateListener() {})
-                      .runOnce(List.of(new Template(source, overHttp, List.of()))));
+          threads.submit(() ->
+              new LiveTemplates(
+                      _ -> new HttpQuerySource(api(empty), () -> waiting.complete(true)),
+                      new TemplateListener() {})
+                  .runOnce(List.of(new Template(source, overHttp, List.of()))));
       try {
         eventually().until(waiting::isDone);
         assertThatThrownBy(() -> new ApiRows(api(empty)).query(Statement.of("SELECT 1")))
@@ -425,10 +418,9 @@ class HealthProblemsTest {
         eventually().until(() -> !new ConsulRows(empty.store()).query(services).isEmpty());
         try (Agent peer = start("a", bootstrap(empty.gossipAddress().getPort()))) {
           eventually()
-              .untilAsserted(
-                  () ->
-                      assertThat(new ConsulRows(peer.store()).query(services))
-                          .containsExactly(List.of("web", 80L)));
+              .untilAsserted(() ->
+                  assertThat(new ConsulRows(peer.store()).query(services))
+                      .containsExactly(List.of("web", 80L)));
         }
       }
     } finally {
@@ -446,10 +438,9 @@ class HealthProblemsTest {
       eventually().until(() -> admin("b", BasicCommand.STATUS).contains("name=b"));
       eventually().until(() -> health(other, "/ready").statusCode() == 200);
       Map.of("A", "has not been declared down", "b", "it is this node", "c", "no node named c")
-          .forEach(
-              (name, reason) ->
-                  assertThatThrownBy(() -> admin("b", new AdminCommand.RemoveNode(name)))
-                      .hasMessageContaining(reason));
+          .forEach((name, reason) ->
+              assertThatThrownBy(() -> admin("b", new AdminCommand.RemoveNode(name)))
+                  .hasMessageContaining(reason));
       gone.close();
       eventually()
           .ignoreException(ClientException.class)

@@ -89,23 +89,21 @@ class LiveClusterTest {
       // Only changes that arrive after the node has caught up count.
       await()
           .atMost(Duration.ofSeconds(60))
-          .until(
-              () -> {
-                write(cluster.agent(1), "INSERT OR REPLACE INTO t VALUES (1, 'x')");
-                return !health(cluster.agent(0)).contains("\"p99_lag\":null");
-              });
+          .until(() -> {
+            write(cluster.agent(1), "INSERT OR REPLACE INTO t VALUES (1, 'x')");
+            return !health(cluster.agent(0)).contains("\"p99_lag\":null");
+          });
       await()
           .atMost(Duration.ofSeconds(60))
-          .untilAsserted(
-              () ->
-                  assertThat(health(cluster.agent(0)))
-                      .matches(
-                          "\\{\"response\":\\{"
-                              + "\"health\":\"well\",\"gaps\":0,\"members\":1,"
-                              + "\"p99_lag\":[0-9.e-]+,\"queue_size\":0,"
-                              + "\"behind_seconds\":0.0,\"peers_behind\":\\[.*],"
-                              + "\"disk_free_bytes\":\\d+,\"disk_nearly_full\":(true|false),"
-                              + "\"problems\":\\[]}}\n"));
+          .untilAsserted(() ->
+              assertThat(health(cluster.agent(0)))
+                  .matches(
+                      "\\{\"response\":\\{"
+                          + "\"health\":\"well\",\"gaps\":0,\"members\":1,"
+                          + "\"p99_lag\":[0-9.e-]+,\"queue_size\":0,"
+                          + "\"behind_seconds\":0.0,\"peers_behind\":\\[.*],"
+                          + "\"disk_free_bytes\":\\d+,\"disk_nearly_full\":(true|false),"
+                          + "\"problems\":\\[]}}\n"));
     }
   }
 }

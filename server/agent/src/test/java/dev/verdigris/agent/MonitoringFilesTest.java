@@ -39,14 +39,13 @@ class MonitoringFilesTest {
     DOCUMENTED_METRIC
         .matcher(Files.readString(DOCS.resolve("reference/metrics.md")))
         .results()
-        .forEach(
-            row -> {
-              series.add(row.group(1));
-              if (row.group(2).equals("histogram") || row.group(2).equals("summary")) {
-                List.of("_bucket", "_count", "_sum", "_max")
-                    .forEach(suffix -> series.add(row.group(1) + suffix));
-              }
-            });
+        .forEach(row -> {
+          series.add(row.group(1));
+          if (row.group(2).equals("histogram") || row.group(2).equals("summary")) {
+            List.of("_bucket", "_count", "_sum", "_max")
+                .forEach(suffix -> series.add(row.group(1) + suffix));
+          }
+        });
   }
 
   @Test

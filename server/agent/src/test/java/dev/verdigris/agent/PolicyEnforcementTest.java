@@ -403,17 +403,16 @@ class PolicyEnforcementTest {
       var stalled = new Semaphore(0);
       var resumed = new Semaphore(0);
       Thread.ofPlatform()
-          .start(
-              () ->
-                  peer.agent
-                      .store()
-                      .transact(
-                          Deadline.NONE,
-                          _ -> {
-                            stalled.release();
-                            resumed.acquireUninterruptibly();
-                            return true;
-                          }));
+          .start(() ->
+              peer.agent
+                  .store()
+                  .transact(
+                      Deadline.NONE,
+                      _ -> {
+                        stalled.release();
+                        resumed.acquireUninterruptibly();
+                        return true;
+                      }));
       try {
         stalled.acquire();
         node.admin(new UserRequest.Remove("leaked"));

@@ -95,13 +95,12 @@ class PostgresClusterTest {
   private static void awaitRead(Connection connection, String query, String expected) {
     await()
         .atMost(TIMEOUT)
-        .untilAsserted(
-            () -> {
-              try (var statement = connection.createStatement();
-                  ResultSet rows = statement.executeQuery(query)) {
-                assertThat(rows.next() ? rows.getString(1) : "none").isEqualTo(expected);
-              }
-            });
+        .untilAsserted(() -> {
+          try (var statement = connection.createStatement();
+              ResultSet rows = statement.executeQuery(query)) {
+            assertThat(rows.next() ? rows.getString(1) : "none").isEqualTo(expected);
+          }
+        });
   }
 
   @Test
@@ -259,11 +258,9 @@ class PostgresClusterTest {
       awaitRead(local, "SELECT a FROM t", "x");
       await()
           .atMost(TIMEOUT)
-          .untilAsserted(
-              () ->
-                  assertThat(metrics(one))
-                      .contains(
-                          "\ncorro_api_active_streams{protocol=\"pg\",source=\"postgres\"} 1"));
+          .untilAsserted(() ->
+              assertThat(metrics(one))
+                  .contains("\ncorro_api_active_streams{protocol=\"pg\",source=\"postgres\"} 1"));
       assertThat(metrics(one))
           .containsPattern("\ncorro_api_connection_count\\{protocol=\"pg\"} [1-9]")
           .contains("\ncorro_api_connection_count{protocol=\"http\"} 0")

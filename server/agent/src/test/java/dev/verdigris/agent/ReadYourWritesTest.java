@@ -135,9 +135,8 @@ class ReadYourWritesTest {
         lost.applySchema(List.of(SCHEMA));
         lost.transact(session -> session.execute("INSERT INTO t VALUES (1)"));
         // So large that it arrives long after a small write.
-        lost.transact(
-            session ->
-                session.execute("INSERT INTO t SELECT value FROM generate_series(2, 20000)"));
+        lost.transact(session ->
+            session.execute("INSERT INTO t SELECT value FROM generate_series(2, 20000)"));
         var changes = new ArrayList<Changeset>();
         lost.readVersion(new DbVersion(2), changes::add);
         own.apply(changes, List.of(new Epoch(destroyed, Epoch.nextId(0, clock.now(), 7), 1, 2)));
@@ -172,10 +171,9 @@ class ReadYourWritesTest {
 
       await()
           .atMost(TIMEOUT)
-          .untilAsserted(
-              () ->
-                  assertThat(select(cluster.agent(0), 1, token, HASTY).body())
-                      .contains("may have replaced it"));
+          .untilAsserted(() ->
+              assertThat(select(cluster.agent(0), 1, token, HASTY).body())
+                  .contains("may have replaced it"));
       assertThat(select(cluster.agent(1), 1, token, PATIENT).body()).contains(row(1));
     }
   }

@@ -85,14 +85,13 @@ class SnapshotJoinTest {
   private static Thread watchForFailure(Agent agent) {
     return Thread.ofPlatform()
         .daemon()
-        .start(
-            () -> {
-              try {
-                agent.awaitFailure();
-              } catch (InterruptedException _) {
-                Thread.currentThread().interrupt();
-              }
-            });
+        .start(() -> {
+          try {
+            agent.awaitFailure();
+          } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+          }
+        });
   }
 
   private static void awaitEqual(Agent one, Agent other) {

@@ -36,23 +36,22 @@ class StaleNodeTest {
   private static void awaitRows(Agent agent, String rows) {
     await()
         .atMost(TIMEOUT)
-        .untilAsserted(
-            () ->
-                assertThat(
-                        agent
-                            .store()
-                            .<String, RuntimeException>query(
-                                Deadline.after(TIMEOUT),
-                                session -> {
-                                  try (Statement row =
-                                      session.prepare(
-                                          "SELECT ifnull(group_concat(id || a), '')"
-                                              + " FROM (SELECT id, a FROM t ORDER BY id)")) {
-                                    row.step();
-                                    return String.valueOf(row.columnText(0));
-                                  }
-                                }))
-                    .isEqualTo(rows));
+        .untilAsserted(() ->
+            assertThat(
+                    agent
+                        .store()
+                        .<String, RuntimeException>query(
+                            Deadline.after(TIMEOUT),
+                            session -> {
+                              try (Statement row =
+                                  session.prepare(
+                                      "SELECT ifnull(group_concat(id || a), '')"
+                                          + " FROM (SELECT id, a FROM t ORDER BY id)")) {
+                                row.step();
+                                return String.valueOf(row.columnText(0));
+                              }
+                            }))
+                .isEqualTo(rows));
   }
 
   /// Modifies the database of a stopped node.
@@ -80,10 +79,9 @@ class StaleNodeTest {
     modifyOffline(
         1,
         replica ->
-            replica.transact(
-                session ->
-                    session.execute("INSERT INTO t (id, a) VALUES (4, 'b')")
-                        + session.execute("UPDATE t SET a = 'b' WHERE id IN (2, 3)")));
+            replica.transact(session ->
+                session.execute("INSERT INTO t (id, a) VALUES (4, 'b')")
+                    + session.execute("UPDATE t SET a = 'b' WHERE id IN (2, 3)")));
     write(cluster.agent(0), "DELETE FROM t WHERE id IN (2, 5)");
     cluster.stop(0);
     modifyOffline(0, StaleNodeTest::collectTombstones);
@@ -126,11 +124,10 @@ class StaleNodeTest {
       await()
           .during(Duration.ofSeconds(1))
           .atMost(Duration.ofSeconds(10))
-          .until(
-              () -> {
-                var versions = cluster.agent(1).store().storedVersionVector().get(peer);
-                return versions != null && versions.head().value() == 1;
-              });
+          .until(() -> {
+            var versions = cluster.agent(1).store().storedVersionVector().get(peer);
+            return versions != null && versions.head().value() == 1;
+          });
       peerProblems.clear(ProblemCode.CORRUPT_DATABASE);
       awaitRows(cluster.agent(0), "1a,3b,4b");
     }

@@ -25,13 +25,12 @@ final class TcpProxy implements AutoCloseable {
 
   /// @param server returns the current address, which changes when the server restarts
   TcpProxy(Supplier<InetSocketAddress> server) throws IOException {
-    spawn(
-        () -> {
-          while (true) {
-            Socket client = listener.accept();
-            spawn(() -> connect(client, server));
-          }
-        });
+    spawn(() -> {
+      while (true) {
+        Socket client = listener.accept();
+        spawn(() -> connect(client, server));
+      }
+    });
   }
 
   int port() {
@@ -68,18 +67,17 @@ final class TcpProxy implements AutoCloseable {
 
   private void copy(Socket from, Socket to, Supplier<Duration> latency) throws Exception {
     var chunks = new LinkedBlockingQueue<Chunk>();
-    spawn(
-        () -> {
-          try {
-            var buffer = new byte[8_192];
-            for (int count; (count = from.getInputStream().read(buffer)) > 0; ) {
-              long due = System.nanoTime() + latency.get().toNanos();
-              chunks.add(new Chunk(Arrays.copyOf(buffer, count), due));
-            }
-          } finally {
-            chunks.add(new Chunk(new byte[0], 0));
-          }
-        });
+    spawn(() -> {
+      try {
+        var buffer = new byte[8_192];
+        for (int count; (count = from.getInputStream().read(buffer)) > 0; ) {
+          long due = System.nanoTime() + latency.get().toNanos();
+          chunks.add(new Chunk(Arrays.copyOf(buffer, count), due));
+        }
+      } finally {
+        chunks.add(new Chunk(new byte[0], 0));
+      }
+    });
     try (to) {
       for (Chunk chunk; (chunk = chunks.take()).bytes.length > 0; ) {
         LockSupport.parkNanos(chunk.dueNanos - System.nanoTime());
@@ -94,14 +92,13 @@ final class TcpProxy implements AutoCloseable {
   }
 
   private static void spawn(Task task) {
-    Thread.startVirtualThread(
-        () -> {
-          try {
-            task.run();
-          } catch (Exception _) {
-            // One side has closed its socket, or the server is down.
-          }
-        });
+    Thread.startVirtualThread(() -> {
+      try {
+        task.run();
+      } catch (Exception _) {
+        // One side has closed its socket, or the server is down.
+      }
+    });
   }
 
   @Override

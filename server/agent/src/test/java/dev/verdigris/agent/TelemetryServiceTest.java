@@ -98,14 +98,10 @@ class TelemetryServiceTest {
     String body = new String(exchange.getRequestBody().readAllBytes(), ISO_8859_1);
     SPAN.matcher(body)
         .results()
-        .forEach(
-            span ->
-                SPANS.add(
-                    new Span(
-                        hex(span.group(1)),
-                        hex(span.group(2)),
-                        hex(span.group(3)),
-                        span.group(4))));
+        .forEach(span ->
+            SPANS.add(
+                new Span(
+                    hex(span.group(1)), hex(span.group(2)), hex(span.group(3)), span.group(4))));
     exchange.sendResponseHeaders(200, -1);
     exchange.close();
   }
@@ -165,13 +161,12 @@ class TelemetryServiceTest {
             "\nverdigris_healthy 1");
     await()
         .atMost(Duration.ofMinutes(1))
-        .untilAsserted(
-            () ->
-                assertThat(scrape(reader))
-                    .contains(
-                        "\ncorro_gossip_members 1",
-                        "\ncorro_agent_changes_commit_lag_seconds_count 2",
-                        "\ncorro_agent_changes_processing_time_seconds_count{source=\"remote\"} "));
+        .untilAsserted(() ->
+            assertThat(scrape(reader))
+                .contains(
+                    "\ncorro_gossip_members 1",
+                    "\ncorro_agent_changes_commit_lag_seconds_count 2",
+                    "\ncorro_agent_changes_processing_time_seconds_count{source=\"remote\"} "));
   }
 
   @Test

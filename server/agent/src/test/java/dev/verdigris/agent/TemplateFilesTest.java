@@ -113,15 +113,14 @@ class TemplateFilesTest {
 
     await()
         .atMost(TIMEOUT)
-        .untilAsserted(
-            () ->
-                assertThat(status())
-                    .contains(
-                        "state=current",
-                        "written=2",
-                        "bytes=6",
-                        "state=failing",
-                        "/broken.rhai:1:1: the tag is not closed"));
+        .untilAsserted(() ->
+            assertThat(status())
+                .contains(
+                    "state=current",
+                    "written=2",
+                    "bytes=6",
+                    "state=failing",
+                    "/broken.rhai:1:1: the tag is not closed"));
   }
 
   @Test

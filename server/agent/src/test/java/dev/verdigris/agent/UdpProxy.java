@@ -73,22 +73,21 @@ final class UdpProxy implements AutoCloseable {
     Thread.ofPlatform()
         .daemon()
         .name("proxy-back")
-        .start(
-            () -> {
-              var packet = ByteBuffer.allocate(PACKET_BYTES_MAX);
-              try {
-                while (true) {
-                  backend.receive(packet.clear());
-                  if (!blocked.contains(client.getAddress())) {
-                    frontend.send(packet.flip(), client);
-                  }
-                }
-              } catch (ClosedChannelException _) {
-                // The proxy was closed.
-              } catch (IOException failure) {
-                throw new IllegalStateException(failure);
+        .start(() -> {
+          var packet = ByteBuffer.allocate(PACKET_BYTES_MAX);
+          try {
+            while (true) {
+              backend.receive(packet.clear());
+              if (!blocked.contains(client.getAddress())) {
+                frontend.send(packet.flip(), client);
               }
-            });
+            }
+          } catch (ClosedChannelException _) {
+            // The proxy was closed.
+          } catch (IOException failure) {
+            throw new IllegalStateException(failure);
+          }
+        });
     return backend;
   }
 

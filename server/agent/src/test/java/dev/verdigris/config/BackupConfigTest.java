@@ -48,17 +48,16 @@ class BackupConfigTest {
         .isEqualTo(
             new BackupConfig.Bucket(
                 URI.create("http://127.0.0.1:9000"), null, "us-east-1", "b", "", "me", "hidden"));
-    assertThatThrownBy(
-            () ->
-                Config.parse(
-                    node
-                        + """
-                        [backup]
-                        folder = "kept"
-                        s3 = { bucket = "b", endpoint = "here" }
-                        """,
-                    "c.toml",
-                    Map.of()))
+    assertThatThrownBy(() ->
+            Config.parse(
+                node
+                    + """
+                    [backup]
+                    folder = "kept"
+                    s3 = { bucket = "b", endpoint = "here" }
+                    """,
+                "c.toml",
+                Map.of()))
         .hasMessageContaining("access_key_id is missing")
         .hasMessageContaining("are both set")
         .hasMessageContaining("must be a URL");

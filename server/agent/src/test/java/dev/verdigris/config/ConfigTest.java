@@ -155,9 +155,8 @@ class ConfigTest {
     assertThat(config.api().bearerToken()).isEqualTo("T");
     assertThat(config.gossip().compression()).isTrue();
     assertThat(config.warnings())
-        .allMatch(
-            warning ->
-                warning.contains(" has no effect: ") || warning.contains("rejects every login"));
+        .allMatch(warning ->
+            warning.contains(" has no effect: ") || warning.contains("rejects every login"));
   }
 
   @Test
@@ -319,24 +318,23 @@ class ConfigTest {
 
   @Test
   void reportsAllErrorsInFileOrder() {
-    assertThatThrownBy(
-            () ->
-                parse(
-                    """
-                    log = "json"
-                    [db]
-                    schema_paths = ["a",
-                        7]
-                    [api]
-                    addr = []
-                    [gossip]
-                    bind_addr = "localhost:http"
-                    addr = "127.0.0.1:8787"
-                    idle_timeout_secs = 0
-                    tls.client.cert_file = "c"
-                    [perf]
-                    wal_threshold_mb = "much"
-                    """))
+    assertThatThrownBy(() ->
+            parse(
+                """
+                log = "json"
+                [db]
+                schema_paths = ["a",
+                    7]
+                [api]
+                addr = []
+                [gossip]
+                bind_addr = "localhost:http"
+                addr = "127.0.0.1:8787"
+                idle_timeout_secs = 0
+                tls.client.cert_file = "c"
+                [perf]
+                wal_threshold_mb = "much"
+                """))
         .hasMessage(
             """
             log (verdigris.toml line 1) is a section: write [log] on its own line, followed \
@@ -368,18 +366,17 @@ class ConfigTest {
 
   @Test
   void clientCertificatesRequireCaFile() {
-    assertThatThrownBy(
-            () ->
-                parse(
-                    MINIMAL.replace(
-                        "plaintext = true",
-                        """
-                        [gossip.tls]
-                        cert_file = "c"
-                        key_file = "k"
-                        insecure = true
-                        client = { cert_file = "cc", key_file = "ck" }\
-                        """)))
+    assertThatThrownBy(() ->
+            parse(
+                MINIMAL.replace(
+                    "plaintext = true",
+                    """
+                    [gossip.tls]
+                    cert_file = "c"
+                    key_file = "k"
+                    insecure = true
+                    client = { cert_file = "cc", key_file = "ck" }\
+                    """)))
         .hasMessageContaining("gossip.tls.client requires gossip.tls.ca_file");
   }
 }

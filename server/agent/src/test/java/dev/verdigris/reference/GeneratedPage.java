@@ -54,13 +54,12 @@ public final class GeneratedPage {
     assertThat(prefixes).as("each prefix must select a row").isSubsetOf(byPrefix.keySet());
     return TABLE
         .matcher(page)
-        .replaceAll(
-            table ->
-                Matcher.quoteReplacement(
-                    prefixes(table)
-                        .flatMap(prefix -> byPrefix.getOrDefault(prefix, List.of()).stream())
-                        .map(row -> row.markdown() + "\n")
-                        .collect(Collectors.joining("", table.group(1), ""))));
+        .replaceAll(table ->
+            Matcher.quoteReplacement(
+                prefixes(table)
+                    .flatMap(prefix -> byPrefix.getOrDefault(prefix, List.of()).stream())
+                    .map(row -> row.markdown() + "\n")
+                    .collect(Collectors.joining("", table.group(1), ""))));
   }
 
   private static Stream<String> prefixes(MatchResult table) {
@@ -71,9 +70,8 @@ public final class GeneratedPage {
     return prefixes.stream()
         .filter(row.name()::startsWith)
         .max(Comparator.comparingInt(String::length))
-        .orElseThrow(
-            () ->
-                new AssertionError(
-                    "add a prefix of " + row.name() + " to a line <!-- generated: ... -->"));
+        .orElseThrow(() ->
+            new AssertionError(
+                "add a prefix of " + row.name() + " to a line <!-- generated: ... -->"));
   }
 }

@@ -28,11 +28,10 @@ class MetricsPageTest {
     EXPORTED
         .matcher(scrape(directory))
         .results()
-        .forEach(
-            metric -> {
-              String name = metric.group(1);
-              rows.put(name, Row.of(name, "`" + name + "`", metric.group(3), metric.group(2)));
-            });
+        .forEach(metric -> {
+          String name = metric.group(1);
+          rows.put(name, Row.of(name, "`" + name + "`", metric.group(3), metric.group(2)));
+        });
     Set.copyOf(rows.keySet()).forEach(name -> rows.remove(name + "_max")); // part of a histogram
     rows.keySet().removeIf(GC_TIMES.asMatchPredicate());
     GeneratedPage.assertCurrent("metrics.md", List.copyOf(rows.values()));

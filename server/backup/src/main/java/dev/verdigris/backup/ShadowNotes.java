@@ -33,11 +33,10 @@ final class ShadowNotes {
     }
     stats
         .parked()
-        .forEach(
-            (reason, count) ->
-                notes.add(
-                    "%,d transactions are restored, but stay parked until the schema fits them: %s"
-                        .formatted(count, reason)));
+        .forEach((reason, count) ->
+            notes.add(
+                "%,d transactions are restored, but stay parked until the schema fits them: %s"
+                    .formatted(count, reason)));
     return notes;
   }
 }

@@ -84,20 +84,15 @@ public final class SnapshotBucket implements BackupTarget {
   /// hold any number of other programs' objects.
   @Override
   public List<String> names(String namePrefix, Predicate<String> filter) throws IOException {
-    return execute(
-        store ->
-            store
-                .listObjectsV2Paginator(
-                    request ->
-                        request
-                            .bucket(bucket.name())
-                            .prefix(bucket.prefix() + namePrefix)
-                            .delimiter("/"))
-                .contents()
-                .stream()
-                .map(object -> nameOf(object.key()))
-                .filter(filter)
-                .toList());
+    return execute(store ->
+        store
+            .listObjectsV2Paginator(request ->
+                request.bucket(bucket.name()).prefix(bucket.prefix() + namePrefix).delimiter("/"))
+            .contents()
+            .stream()
+            .map(object -> nameOf(object.key()))
+            .filter(filter)
+            .toList());
   }
 
   /// Uses only the last segment, because some stores drop leading and repeated slashes from a key.
@@ -111,10 +106,8 @@ public final class SnapshotBucket implements BackupTarget {
 
   /// Downloads a snapshot to a new file. After a failure, the caller must delete any partial file.
   public void download(String name, Path to) throws IOException {
-    execute(
-        store ->
-            store.getObject(
-                request -> request.bucket(bucket.name()).key(bucket.prefix() + name), to));
+    execute(store ->
+        store.getObject(request -> request.bucket(bucket.name()).key(bucket.prefix() + name), to));
   }
 
   /// Starts the upload before copying the database. Copying a large database is expensive, and
@@ -127,11 +120,10 @@ public final class SnapshotBucket implements BackupTarget {
     var upload =
         new Upload(
             key,
-            execute(
-                store ->
-                    store
-                        .createMultipartUpload(request -> request.bucket(bucket.name()).key(key))
-                        .uploadId()));
+            execute(store ->
+                store
+                    .createMultipartUpload(request -> request.bucket(bucket.name()).key(key))
+                    .uploadId()));
     pendingAborts.removeIf(this::tryAbort);
     boolean sent = false;
     try (StagingDirectory staging = StagingDirectory.createFor(database, ".uploading")) {
@@ -139,15 +131,13 @@ public final class SnapshotBucket implements BackupTarget {
       List<Finding> findings =
           Backup.createVerified(database, snapshot, Backup.Clocks.KEEP, BackupProgress.NONE, stop);
       List<CompletedPart> parts = sendParts(snapshot, upload, stop);
-      execute(
-          store ->
-              store.completeMultipartUpload(
-                  request ->
-                      request
-                          .bucket(bucket.name())
-                          .key(key)
-                          .uploadId(upload.id())
-                          .multipartUpload(all -> all.parts(parts))));
+      execute(store ->
+          store.completeMultipartUpload(request ->
+              request
+                  .bucket(bucket.name())
+                  .key(key)
+                  .uploadId(upload.id())
+                  .multipartUpload(all -> all.parts(parts))));
       sent = true;
       return findings;
     } finally {
@@ -175,23 +165,20 @@ public final class SnapshotBucket implements BackupTarget {
       int number = parts.size() + 1;
       String checksum = md5(file, begin, length);
       String tag =
-          execute(
-              store ->
-                  store
-                      .uploadPart(
-                          request ->
-                              request
-                                  .bucket(bucket.name())
-                                  .key(upload.key())
-                                  .uploadId(upload.id())
-                                  .partNumber(number)
-                                  .contentLength(length)
-                                  .contentMD5(checksum),
-                          RequestBody.fromContentProvider(
-                              () -> openPart(file, begin, length),
-                              length,
-                              "application/octet-stream"))
-                      .eTag());
+          execute(store ->
+              store
+                  .uploadPart(
+                      request ->
+                          request
+                              .bucket(bucket.name())
+                              .key(upload.key())
+                              .uploadId(upload.id())
+                              .partNumber(number)
+                              .contentLength(length)
+                              .contentMD5(checksum),
+                      RequestBody.fromContentProvider(
+                          () -> openPart(file, begin, length), length, "application/octet-stream"))
+                  .eTag());
       parts.add(CompletedPart.builder().partNumber(number).eTag(tag).build());
     }
     return parts;
@@ -232,9 +219,7 @@ public final class SnapshotBucket implements BackupTarget {
 
   @Override
   public void remove(String name) throws IOException {
-    execute(
-        store ->
-            store.deleteObject(
-                request -> request.bucket(bucket.name()).key(bucket.prefix() + name)));
+    execute(store ->
+        store.deleteObject(request -> request.bucket(bucket.name()).key(bucket.prefix() + name)));
   }
 }

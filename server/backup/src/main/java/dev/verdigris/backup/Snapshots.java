@@ -75,11 +75,10 @@ final class Snapshots {
   }
 
   static HybridClock clock() {
-    return new HybridClock(
-        () -> {
-          Instant now = Instant.now();
-          return TimeUnit.SECONDS.toNanos(now.getEpochSecond()) + now.getNano();
-        });
+    return new HybridClock(() -> {
+      Instant now = Instant.now();
+      return TimeUnit.SECONDS.toNanos(now.getEpochSecond()) + now.getNano();
+    });
   }
 
   /// Generates a random, unique actor ID.

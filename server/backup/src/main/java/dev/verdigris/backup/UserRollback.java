@@ -111,12 +111,11 @@ final class UserRollback {
     }
     if (decision == UnverifiedUsers.REMOVE) {
       affectedUsers.addAll(unverified);
-      owners.forEach(
-          (record, user) -> {
-            if (unverified.contains(user)) {
-              removed.add(record);
-            }
-          });
+      owners.forEach((record, user) -> {
+        if (unverified.contains(user)) {
+          removed.add(record);
+        }
+      });
     } else {
       keptUsers.addAll(unverified);
     }
@@ -125,16 +124,15 @@ final class UserRollback {
   /// A policy limits its user, so one that was added after the backup must stay.
   private void keepLaterPolicies(Map<String, String> records) {
     UserRecordNames.owners(current)
-        .forEach(
-            (record, user) -> {
-              if (!record.startsWith(NAME)
-                  && POLICY_RECORDS.contains(UserRecordNames.property(record))
-                  && !records.containsKey(record)
-                  && Objects.equals(records.get(NAME + user), current.get(NAME + user))) {
-                replaced.put(record, current.get(record));
-                affectedUsers.add(user);
-              }
-            });
+        .forEach((record, user) -> {
+          if (!record.startsWith(NAME)
+              && POLICY_RECORDS.contains(UserRecordNames.property(record))
+              && !records.containsKey(record)
+              && Objects.equals(records.get(NAME + user), current.get(NAME + user))) {
+            replaced.put(record, current.get(record));
+            affectedUsers.add(user);
+          }
+        });
   }
 
   private <T> T ifReadable(Supplier<T> read, T otherwise) {

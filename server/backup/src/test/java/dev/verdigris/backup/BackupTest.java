@@ -56,13 +56,12 @@ class BackupTest {
       node.write("INSERT INTO t VALUES (0, 'x')");
       Thread writer =
           Thread.ofPlatform()
-              .start(
-                  () -> {
-                    while (!stopped.get()) {
-                      int id = written.incrementAndGet();
-                      node.write("INSERT INTO t VALUES (" + id + ", 'a'), (-" + id + ", 'b')");
-                    }
-                  });
+              .start(() -> {
+                while (!stopped.get()) {
+                  int id = written.incrementAndGet();
+                  node.write("INSERT INTO t VALUES (" + id + ", 'a'), (-" + id + ", 'b')");
+                }
+              });
       backUp(file("state.db"), backup, false);
       int during = written.get();
       stopped.set(true);
@@ -99,15 +98,14 @@ class BackupTest {
         .hasMessageContaining("belongs to the node's database");
     assertThatThrownBy(() -> backUp(file("state.db"), directory, true))
         .hasMessageContaining("is a directory");
-    assertThatThrownBy(
-            () ->
-                Backup.run(
-                    file("state.db"),
-                    file("backup.db"),
-                    true,
-                    Clocks.KEEP,
-                    BackupProgress.NONE,
-                    () -> true))
+    assertThatThrownBy(() ->
+            Backup.run(
+                file("state.db"),
+                file("backup.db"),
+                true,
+                Clocks.KEEP,
+                BackupProgress.NONE,
+                () -> true))
         .hasMessageContaining("interrupted");
     assertThat(Files.readAllBytes(file("backup.db"))).isEqualTo(first);
     TestNode.populate(file("state.db"), NODE, "INSERT INTO t VALUES (2, 'new')");
@@ -125,10 +123,9 @@ class BackupTest {
       assertThatThrownBy(() -> backUp(file("state.db"), device, true))
           .isInstanceOf(BackupRejectedException.class)
           .hasMessageContaining("is a device");
-      assertThatThrownBy(
-              () ->
-                  Restore.run(
-                      file("state.db"), device, new Restore.Identity.Fresh(), BackupProgress.NONE))
+      assertThatThrownBy(() ->
+              Restore.run(
+                  file("state.db"), device, new Restore.Identity.Fresh(), BackupProgress.NONE))
           .isInstanceOf(BackupRejectedException.class)
           .hasMessageContaining("is a device");
     }

@@ -63,11 +63,10 @@ class RestoreAccessTest {
   @ParameterizedTest
   @MethodSource("rollbacks")
   void laterRemovalsAndChangesOfUsersSurvive(Identity identity) throws IOException {
-    edit(
-        records -> {
-          records.keySet().removeAll(List.of("1/token/a", "name/bob", "2/token/b"));
-          records.putAll(Map.of("1/role", "read", "1/password", "second-hash"));
-        });
+    edit(records -> {
+      records.keySet().removeAll(List.of("1/token/a", "name/bob", "2/token/b"));
+      records.putAll(Map.of("1/role", "read", "1/password", "second-hash"));
+    });
     assertThat(restore(identity, Policy.DEFAULT)).anyMatch(note -> note.endsWith(": ann, bob"));
     assertThat(records())
         .isEqualTo(

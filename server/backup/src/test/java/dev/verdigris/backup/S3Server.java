@@ -53,12 +53,11 @@ final class S3Server implements AutoCloseable {
     await()
         .atMost(START_TIMEOUT)
         .ignoreExceptions()
-        .until(
-            () -> {
-              try (var socket = new Socket(loopback, port)) {
-                return socket.isConnected();
-              }
-            });
+        .until(() -> {
+          try (var socket = new Socket(loopback, port)) {
+            return socket.isConnected();
+          }
+        });
   }
 
   URI endpoint() {

@@ -58,19 +58,17 @@ class SnapshotBucketIT {
       assertThat(DatabaseCheck.run(kept, (stage, done) -> {}).findings()).isEmpty();
 
       var remainingChecks = new AtomicInteger(cancelChecks.get() - 1);
-      assertThatThrownBy(
-              () ->
-                  target.add(database, "stopped.db", () -> remainingChecks.getAndDecrement() <= 0))
+      assertThatThrownBy(() ->
+              target.add(database, "stopped.db", () -> remainingChecks.getAndDecrement() <= 0))
           .as("stopped before the last part")
           .hasMessageContaining("interrupted");
       assertThatThrownBy(
               () -> new SnapshotBucket(bucket(server, "backups", "wrong")).names("", _ -> true))
           .isInstanceOf(IOException.class)
           .hasMessageContaining("backups/node-1/ at http");
-      assertThatThrownBy(
-              () ->
-                  new SnapshotBucket(bucket(server, "nowhere", "secret"))
-                      .add(database, "x.db", () -> false))
+      assertThatThrownBy(() ->
+              new SnapshotBucket(bucket(server, "nowhere", "secret"))
+                  .add(database, "x.db", () -> false))
           .hasMessageContaining("nowhere");
       assertThat(target.names("", _ -> true)).hasSize(2);
       try (var files = Files.list(home.resolve("node"))) {

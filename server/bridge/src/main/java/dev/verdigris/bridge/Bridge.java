@@ -157,18 +157,16 @@ final class Bridge implements Runnable {
           }
           int permits = Math.clamp(batch.size(), 1, QUEUED_EVENTS_MAX);
           inboxRoom.acquire(permits);
-          inbox.add(
-              () -> {
-                handler.accept(batch);
-                batch.clear();
-                inboxRoom.release(permits);
-              });
+          inbox.add(() -> {
+            handler.accept(batch);
+            batch.clear();
+            inboxRoom.release(permits);
+          });
         }
       } catch (RuntimeException failure) {
-        inbox.add(
-            () -> {
-              throw failure;
-            });
+        inbox.add(() -> {
+          throw failure;
+        });
       }
     }
 

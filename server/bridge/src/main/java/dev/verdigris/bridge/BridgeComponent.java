@@ -165,10 +165,8 @@ final class BridgeComponent implements Component<BridgeConfig> {
         status.state().toString(),
         status.reason(),
         status.regions().stream()
-            .map(
-                row ->
-                    new GatewayReply.Region(
-                        row.text(0), row.text(1), row.number(2), row.json().get(3)))
+            .map(row ->
+                new GatewayReply.Region(row.text(0), row.text(1), row.number(2), row.json().get(3)))
             .toList(),
         gateway.bridges.stream().map(BridgeComponent::describe).toList());
   }

@@ -131,11 +131,10 @@ final class Cluster {
   }
 
   void query(Statement query, Consumer<Row> rows) {
-    withTimeout(
-        () -> {
-          client.newSession().query(query, TIMEOUT, values -> rows.accept(Row.of(values)));
-          return true;
-        });
+    withTimeout(() -> {
+      client.newSession().query(query, TIMEOUT, values -> rows.accept(Row.of(values)));
+      return true;
+    });
   }
 
   void execute(String sql, @Nullable Object... parameters) {
@@ -152,35 +151,33 @@ final class Cluster {
   /// @param changed receives the number of changed rows
   /// @return why the node rejects a row; empty if the transaction has committed
   String transactUnlessRejected(List<Statement> statements, LongConsumer changed) {
-    return withTimeout(
-        () -> {
-          try {
-            client.transact(statements, TIMEOUT).rowsAffected().forEach(changed::accept);
-            return "";
-          } catch (ClientException failure) {
-            if (failure.status() == 0) {
-              throw failure;
-            }
-          }
-          try { // Only a session reports the kind of error, but it also stores a key per request.
-            client.newSession().transact(statements, TransactionOptions.DEFAULT);
-            return "";
-          } catch (ClientException failure) {
-            if (failure.status() != 409 && failure.status() != 413) {
-              throw failure;
-            }
-            return String.valueOf(failure.getMessage());
-          }
-        });
+    return withTimeout(() -> {
+      try {
+        client.transact(statements, TIMEOUT).rowsAffected().forEach(changed::accept);
+        return "";
+      } catch (ClientException failure) {
+        if (failure.status() == 0) {
+          throw failure;
+        }
+      }
+      try { // Only a session reports the kind of error, but it also stores a key per request.
+        client.newSession().transact(statements, TransactionOptions.DEFAULT);
+        return "";
+      } catch (ClientException failure) {
+        if (failure.status() != 409 && failure.status() != 413) {
+          throw failure;
+        }
+        return String.valueOf(failure.getMessage());
+      }
+    });
   }
 
   /// The subscription fails instead of reconnecting, because a node that returns may be behind.
   Subscription subscribe(Statement query) {
     StreamOptions options =
-        StreamOptions.DEFAULT.interruptions(
-            reason -> {
-              throw new IllegalStateException(reason);
-            });
+        StreamOptions.DEFAULT.interruptions(reason -> {
+          throw new IllegalStateException(reason);
+        });
     return withTimeout(() -> client.newSession().subscribe(query, options));
   }
 

@@ -31,12 +31,11 @@ final class StalledGateways {
   private synchronized void onReceived() {
     Map<String, String> before = received;
     received = node.recordRelay().received(SPACE);
-    received.forEach(
-        (id, value) -> {
-          if (!value.equals(before.get(id))) {
-            announcedAtNanos.put(id, System.nanoTime());
-          }
-        });
+    received.forEach((id, value) -> {
+      if (!value.equals(before.get(id))) {
+        announcedAtNanos.put(id, System.nanoTime());
+      }
+    });
   }
 
   /// Call this once per [#PERIOD].

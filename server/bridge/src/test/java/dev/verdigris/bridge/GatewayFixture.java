@@ -132,12 +132,11 @@ abstract class GatewayFixture {
   /// Waits until the gateway is active, and all its bridges flow.
   void awaitFlowing() {
     await()
-        .untilAsserted(
-            () -> {
-              Object status = Objects.requireNonNull(ask("status", "").getFirst());
-              assertThat(JsonFields.text(status, "state")).as("%s", status).isEqualTo("active");
-              assertThat(JsonFields.objects(JsonFields.at(status, "bridges")))
-                  .allMatch(each -> "flowing".equals(each.get("status")));
-            });
+        .untilAsserted(() -> {
+          Object status = Objects.requireNonNull(ask("status", "").getFirst());
+          assertThat(JsonFields.text(status, "state")).as("%s", status).isEqualTo("active");
+          assertThat(JsonFields.objects(JsonFields.at(status, "bridges")))
+              .allMatch(each -> "flowing".equals(each.get("status")));
+        });
   }
 }

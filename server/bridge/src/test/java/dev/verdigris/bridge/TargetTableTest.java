@@ -48,9 +48,8 @@ class TargetTableTest extends GatewayFixture {
             "app healthy other", "needs the query's columns",
             "app healthy APP", "gets a column twice",
             "app n", "needs the health_columns")
-        .forEach(
-            (columns, message) ->
-                assertThatThrownBy(() -> table("all_apps", columns)).hasMessageContaining(message));
+        .forEach((columns, message) ->
+            assertThatThrownBy(() -> table("all_apps", columns)).hasMessageContaining(message));
     assertThatThrownBy(() -> table("apps", "app")).hasMessageContaining("needs the column region");
     assertThatThrownBy(() -> table("missing", "app")).hasMessageContaining("must exist");
   }

@@ -314,12 +314,11 @@ public final class ConsulClient {
     var _ =
         response
             .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
-            .whenComplete(
-                (_, failure) -> {
-                  if (failure != null) {
-                    thread.interrupt(); // closes its socket
-                  }
-                });
+            .whenComplete((_, failure) -> {
+              if (failure != null) {
+                thread.interrupt(); // closes its socket
+              }
+            });
     return response;
   }
 

@@ -273,16 +273,12 @@ public final class ConsulSync implements AutoCloseable {
     var problems = new HashMap<String, String>();
     services.malformed().forEach((id, reason) -> problems.put("service " + id, reason));
     checks.malformed().forEach((id, reason) -> problems.put("check " + id, reason));
-    problems.forEach(
-        (entry, reason) -> {
-          if (!reason.equals(malformed.get(entry))) {
-            LOG.log(
-                Level.WARNING,
-                "skipped a malformed Consul entry entry={0} reason={1}",
-                entry,
-                reason);
-          }
-        });
+    problems.forEach((entry, reason) -> {
+      if (!reason.equals(malformed.get(entry))) {
+        LOG.log(
+            Level.WARNING, "skipped a malformed Consul entry entry={0} reason={1}", entry, reason);
+      }
+    });
     malformed = problems;
   }
 

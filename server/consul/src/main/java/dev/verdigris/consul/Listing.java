@@ -25,18 +25,17 @@ record Listing<E extends Entry>(Map<String, E> entries, Map<String, String> malf
     }
     var entries = new LinkedHashMap<String, E>();
     var malformed = new TreeMap<String, String>();
-    all.forEach(
-        (key, value) -> {
-          String id = String.valueOf(key);
-          try {
-            if (!(value instanceof Map<?, ?> object)) {
-              throw new MalformedEntryException("the entry", value);
-            }
-            entries.put(id, entryParser.apply(id, new AgentEntry(object)));
-          } catch (MalformedEntryException problem) {
-            malformed.put(id, String.valueOf(problem.getMessage()));
-          }
-        });
+    all.forEach((key, value) -> {
+      String id = String.valueOf(key);
+      try {
+        if (!(value instanceof Map<?, ?> object)) {
+          throw new MalformedEntryException("the entry", value);
+        }
+        entries.put(id, entryParser.apply(id, new AgentEntry(object)));
+      } catch (MalformedEntryException problem) {
+        malformed.put(id, String.valueOf(problem.getMessage()));
+      }
+    });
     return new Listing<>(entries, malformed);
   }
 

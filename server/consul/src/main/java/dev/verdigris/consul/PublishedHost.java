@@ -28,21 +28,19 @@ record PublishedHost(
 
   /// Returns the request for a node of the host's own name.
   Object nodeRequest() {
-    return FieldWriter.object(
-        json -> {
-          writeNode(json, name);
-          json.put("SkipNodeUpdate", true); // An agent may just have returned.
-        });
+    return FieldWriter.object(json -> {
+      writeNode(json, name);
+      json.put("SkipNodeUpdate", true); // An agent may just have returned.
+    });
   }
 
   /// Returns the request for one instance.
   Object instanceRequest(@Nullable Object service, StatusCheck check) {
-    return FieldWriter.object(
-        json -> {
-          writeNode(json, instanceNode());
-          json.put("Service", service);
-          json.put("Check", FieldWriter.object(check::writeTo));
-        });
+    return FieldWriter.object(json -> {
+      writeNode(json, instanceNode());
+      json.put("Service", service);
+      json.put("Check", FieldWriter.object(check::writeTo));
+    });
   }
 
   private void writeNode(FieldWriter json, String node) {

@@ -103,13 +103,12 @@ final class TableReconciler {
     listing
         .malformed()
         .keySet()
-        .forEach(
-            id -> {
-              EntryState before = known.get(id);
-              if (before != null) {
-                nextState.put(id, before);
-              }
-            });
+        .forEach(id -> {
+          EntryState before = known.get(id);
+          if (before != null) {
+            nextState.put(id, before);
+          }
+        });
     return new Changes(statements, changed.size(), nextState);
   }
 

@@ -305,13 +305,11 @@ final class FakeConsul implements AutoCloseable {
       List<MatchResult> terms = TERM.matcher(filter).results().toList();
       matching
           .values()
-          .removeIf(
-              entry ->
-                  terms.stream()
-                      .noneMatch(
-                          term ->
-                              term.group(2).equals("==")
-                                  == term.group(3).equals(entry.get(term.group(1)))));
+          .removeIf(entry ->
+              terms.stream()
+                  .noneMatch(term ->
+                      term.group(2).equals("==")
+                          == term.group(3).equals(entry.get(term.group(1)))));
     }
     return matching;
   }

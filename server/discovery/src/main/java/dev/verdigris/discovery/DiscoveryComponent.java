@@ -176,13 +176,12 @@ final class DiscoveryComponent implements Component<DiscoveryConfig> {
             : host.address();
     var tagged = new HashMap<String, String>();
     Map.of("lan", address, "wan", wan == null ? address : wan)
-        .forEach(
-            (tag, each) -> {
-              tagged.put(tag, each);
-              if (NetUtil.isValidIpV4Address(each) || NetUtil.isValidIpV6Address(each)) {
-                tagged.put(tag + (each.contains(":") ? "_ipv6" : "_ipv4"), each);
-              }
-            });
+        .forEach((tag, each) -> {
+          tagged.put(tag, each);
+          if (NetUtil.isValidIpV4Address(each) || NetUtil.isValidIpV6Address(each)) {
+            tagged.put(tag + (each.contains(":") ? "_ipv6" : "_ipv4"), each);
+          }
+        });
     return new Node(name, Node.idOf(name), address, datacenter, tagged, host.meta());
   }
 
@@ -268,12 +267,11 @@ final class DiscoveryComponent implements Component<DiscoveryConfig> {
 
   private List<NodeProblem> sqlServiceProblems() {
     return registry.sqlServices().failures().stream()
-        .map(
-            each ->
-                new NodeProblem(
-                    ProblemCode.SQL_SERVICES_FAILING,
-                    Instant.ofEpochMilli(each.sinceMillis()),
-                    each.reason()))
+        .map(each ->
+            new NodeProblem(
+                ProblemCode.SQL_SERVICES_FAILING,
+                Instant.ofEpochMilli(each.sinceMillis()),
+                each.reason()))
         .toList();
   }
 

@@ -130,13 +130,12 @@ final class QueryGate {
   /// Returns a message for each configured query that cannot run with the present schema.
   List<String> warnings() {
     return ConfiguredQuery.of(wanted).stream()
-        .flatMap(
-            query ->
-                query
-                    .syntaxError()
-                    .or(() -> obstacle(query))
-                    .map(reason -> waiting.containsKey(query) ? reason + KEPT : reason)
-                    .stream())
+        .flatMap(query ->
+            query
+                .syntaxError()
+                .or(() -> obstacle(query))
+                .map(reason -> waiting.containsKey(query) ? reason + KEPT : reason)
+                .stream())
         .toList();
   }
 }

@@ -60,16 +60,15 @@ class AnnouncementsTest {
   private void stallWritersOf(List<TestNode> targets) throws InterruptedException {
     var stalled = new CountDownLatch(targets.size());
     for (TestNode each : targets) {
-      inBackground(
-          () ->
-              each.context()
-                  .store()
-                  .transact(
-                      Deadline.NONE,
-                      _ -> {
-                        stalled.countDown();
-                        return release.join();
-                      }));
+      inBackground(() ->
+          each.context()
+              .store()
+              .transact(
+                  Deadline.NONE,
+                  _ -> {
+                    stalled.countDown();
+                    return release.join();
+                  }));
     }
     stalled.await();
   }
@@ -90,10 +89,8 @@ class AnnouncementsTest {
     b.registry().updateTtl(CHECK, Status.WARNING, "slow");
     a.expect("web", "b/web=warning");
     b.registry().setServiceMaintenance("web", true, "deploying");
-    eventually(
-        () ->
-            assertThat(requireNonNull(a.catalog().instance("b", "web")).isInMaintenance())
-                .isTrue());
+    eventually(() ->
+        assertThat(requireNonNull(a.catalog().instance("b", "web")).isInMaintenance()).isTrue());
     b.registry().setServiceMaintenance("web", false, "");
     a.expect("web", "b/web=warning");
     b.registry().deregister("b", "web");
@@ -114,21 +111,19 @@ class AnnouncementsTest {
 
     b.registry().deregister("b", "plain");
     a.expect("plain");
-    inBackground(
-        () -> {
-          b.register("{'name':'plain','port':2}");
-          return true;
-        });
+    inBackground(() -> {
+      b.register("{'name':'plain','port':2}");
+      return true;
+    });
     eventually(() -> assertThat(b.registry().counters().services()).isEqualTo(2));
     b.registry().updateTtl(CHECK, Status.WARNING, ""); // after anything that was announced
     assertThat(b.instances("plain")).isEmpty();
     release.complete(true);
 
     a.expect("plain", "b/plain=passing");
-    eventually(
-        () ->
-            assertThat(requireNonNull(a.catalog().instance("b", "plain")).service().port())
-                .isEqualTo(2));
+    eventually(() ->
+        assertThat(requireNonNull(a.catalog().instance("b", "plain")).service().port())
+            .isEqualTo(2));
   }
 
   @Test
@@ -139,13 +134,12 @@ class AnnouncementsTest {
     a.catalog().watch(new Topic.OfService("web"), () -> seen.addAll(a.instances("web")));
     stallWriters();
 
-    inBackground(
-        () -> {
-          b.register(
-              "{'name':'web','port':2,'checks':[{'id':'%s','ttl':'1h'},{'id':'new','ttl':'1h','status':'passing'}]}",
-              CHECK);
-          return true;
-        });
+    inBackground(() -> {
+      b.register(
+          "{'name':'web','port':2,'checks':[{'id':'%s','ttl':'1h'},{'id':'new','ttl':'1h','status':'passing'}]}",
+          CHECK);
+      return true;
+    });
     eventually(() -> assertThat(b.registry().counters().checks()).isEqualTo(2));
     b.registry().updateTtl(CHECK, Status.PASSING, "");
 

@@ -216,14 +216,13 @@ class ChecksTest {
         response.replace("~", "\r\n").replace("\\n", "\n").getBytes(StandardCharsets.UTF_8);
     try (var server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       var served =
-          new FutureTask<byte[]>(
-              () -> {
-                try (Socket client = server.accept()) {
-                  client.getOutputStream().write(bytes);
-                  client.shutdownOutput();
-                  return client.getInputStream().readAllBytes();
-                }
-              });
+          new FutureTask<byte[]>(() -> {
+            try (Socket client = server.accept()) {
+              client.getOutputStream().write(bytes);
+              client.shutdownOutput();
+              return client.getInputStream().readAllBytes();
+            }
+          });
       Thread.startVirtualThread(served);
 
       assertThat(probe("'http':'http://127.0.0.1:" + server.getLocalPort() + "'").status())
@@ -402,10 +401,9 @@ class ChecksTest {
     node.register(definition, http.getAddress().getPort());
     node.registry().updateTtl("service:idle:2", Status.PASSING, "ok");
     node.expect("idle", "a/idle=passing");
-    eventually(
-        () ->
-            assertThat(node.query("SELECT status FROM discovery_instances WHERE id = 'idle'"))
-                .containsExactly("passing"));
+    eventually(() ->
+        assertThat(node.query("SELECT status FROM discovery_instances WHERE id = 'idle'"))
+            .containsExactly("passing"));
     long versions = node.versions();
     long index = node.catalog().index(Topic.Listing.ALL);
     long probes = node.registry().counters().probes();

@@ -106,10 +106,9 @@ class FailureTest {
 
     a.expect("web", "a/web=passing", "b/web=passing", "c/web=critical");
     eventually(() -> assertThat(c.registry().membership().isIsolated()).isTrue());
-    eventually(
-        () ->
-            assertThat(requireNonNull(c.catalog().node("a")).liveness())
-                .isEqualTo(NodeLiveness.UNREACHABLE));
+    eventually(() ->
+        assertThat(requireNonNull(c.catalog().node("a")).liveness())
+            .isEqualTo(NodeLiveness.UNREACHABLE));
     c.expect("web", "a/web=critical", "b/web=critical", "c/web=passing");
     assertThat(c.instances("api")).containsExactly("a/api=passing");
     c.registry().setServiceMaintenance("web", true, "");

@@ -68,13 +68,12 @@ class LargeCatalogTest {
   }
 
   private static void expectOmitted(TestNode node) {
-    eventually(
-        () ->
-            assertThat(node.registry().problems())
-                .extracting(HealthProblem::reason)
-                .singleElement()
-                .asString()
-                .contains("VERDIGRIS_MEMORY_LIMIT_MIB"));
+    eventually(() ->
+        assertThat(node.registry().problems())
+            .extracting(HealthProblem::reason)
+            .singleElement()
+            .asString()
+            .contains("VERDIGRIS_MEMORY_LIMIT_MIB"));
     assertThat(node.catalog().isComplete(new Topic.OfService("flood"))).isFalse();
     node.expect("flood", "a/flood=passing");
     eventually(() -> assertThat(node.catalog().isComplete(new Topic.OfService("web"))).isTrue());

@@ -106,16 +106,14 @@ class OwnershipTest {
 
     a.registry()
         .health()
-        .execute(
-            () -> {
-              throw new IllegalStateException("one is two");
-            });
+        .execute(() -> {
+          throw new IllegalStateException("one is two");
+        });
 
-    eventually(
-        () ->
-            assertThat(a.registry().problems())
-                .singleElement()
-                .satisfies(each -> assertThat(each.reason()).contains("one is two")));
+    eventually(() ->
+        assertThat(a.registry().problems())
+            .singleElement()
+            .satisfies(each -> assertThat(each.reason()).contains("one is two")));
   }
 
   @Test
@@ -138,13 +136,12 @@ class OwnershipTest {
     b.start();
 
     assertThat(b.instances("web")).isEmpty();
-    eventually(
-        () ->
-            assertThat(
-                    a.query(
-                        "SELECT id FROM discovery_services UNION SELECT id FROM"
-                            + " discovery_deregistrations"))
-                .isEmpty());
+    eventually(() ->
+        assertThat(
+                a.query(
+                    "SELECT id FROM discovery_services UNION SELECT id FROM"
+                        + " discovery_deregistrations"))
+            .isEmpty());
     b.register("{'name':'web','id':'2'}");
     a.expect("web", "b/2=passing");
   }
@@ -195,10 +192,8 @@ class OwnershipTest {
     a.execute("UPDATE discovery_services SET port = 81");
     a.execute("INSERT INTO discovery_services (node, id, name) VALUES ('b', 'forged', 'web')");
 
-    eventually(
-        () ->
-            assertThat(a.query("SELECT id || port FROM discovery_services"))
-                .containsExactly("web80"));
+    eventually(() ->
+        assertThat(a.query("SELECT id || port FROM discovery_services")).containsExactly("web80"));
     assertThatThrownBy(() -> a.registry().deregisterNode("b")).hasMessageContaining("is running");
     assertThatThrownBy(
             () -> a.registry().registerExternal(Node.of("b", "10.0.0.1"), false, null, List.of()))
@@ -272,10 +267,9 @@ class OwnershipTest {
 
     b.start();
 
-    eventually(
-        () ->
-            assertThat(requireNonNull(b.catalog().node("a")).liveness())
-                .isEqualTo(NodeLiveness.UNREACHABLE));
+    eventually(() ->
+        assertThat(requireNonNull(b.catalog().node("a")).liveness())
+            .isEqualTo(NodeLiveness.UNREACHABLE));
     assertThat(b.instances("web")).containsExactly("a/web=passing");
   }
 

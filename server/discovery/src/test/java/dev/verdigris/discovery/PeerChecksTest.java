@@ -78,10 +78,9 @@ class PeerChecksTest {
   }
 
   private void awaitOwnerDown() {
-    eventually(
-        () ->
-            assertThat(requireNonNull(a.catalog().node("b")).liveness())
-                .isNotEqualTo(NodeLiveness.ALIVE));
+    eventually(() ->
+        assertThat(requireNonNull(a.catalog().node("b")).liveness())
+            .isNotEqualTo(NodeLiveness.ALIVE));
   }
 
   @Test

@@ -146,9 +146,8 @@ class PeerProbesTest {
     respond(health, "500 Broken");
     eventually(() -> assertThat(explain(0).reason()).isEqualTo("check service:web is critical"));
     assertThat(seen).doesNotContain("b/web=passing");
-    eventually(
-        () ->
-            assertThat(a.query("SELECT status FROM discovery_checks")).containsExactly("critical"));
+    eventually(() ->
+        assertThat(a.query("SELECT status FROM discovery_checks")).containsExactly("critical"));
     eventually(
         () -> assertThat(a.query("SELECT name FROM __vg_down_nodes")).containsExactly("b/web"));
   }

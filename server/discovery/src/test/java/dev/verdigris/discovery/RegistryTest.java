@@ -123,25 +123,22 @@ class RegistryTest {
 
     assertThatThrownBy(() -> a.register("{'name':'db','check':{'id':'c','ttl':'1h'}}"))
         .hasMessageContaining("already belongs to service web");
-    assertThatThrownBy(
-            () ->
-                a.registry()
-                    .registerAll(
-                        Definitions.parseFile(
-                            "{\"services\":[{\"name\":\"x\"},{\"name\":\"y\"}]}", false)))
+    assertThatThrownBy(() ->
+            a.registry()
+                .registerAll(
+                    Definitions.parseFile(
+                        "{\"services\":[{\"name\":\"x\"},{\"name\":\"y\"}]}", false)))
         .hasMessageContaining("discovery.max_services");
-    assertThatThrownBy(
-            () ->
-                a.registry()
-                    .registerAll(
-                        Definitions.parseFile(
-                            "{\"name\":\"x\",\"check\":{\"args\":[\"true\"],\"interval\":\"1s\"}}",
-                            true)))
+    assertThatThrownBy(() ->
+            a.registry()
+                .registerAll(
+                    Definitions.parseFile(
+                        "{\"name\":\"x\",\"check\":{\"args\":[\"true\"],\"interval\":\"1s\"}}",
+                        true)))
         .hasMessageContaining("runs a program");
-    assertThatThrownBy(
-            () ->
-                registry.registerCheck(
-                    Definitions.check(Map.of("Name", "d", "TTL", "1s", "ServiceID", "none"))))
+    assertThatThrownBy(() ->
+            registry.registerCheck(
+                Definitions.check(Map.of("Name", "d", "TTL", "1s", "ServiceID", "none"))))
         .hasMessageContaining("no service with the ID none");
     assertThatThrownBy(() -> registry.deregister("a", "none"))
         .isInstanceOf(RegistryException.class);
@@ -172,11 +169,9 @@ class RegistryTest {
 
     a.expect("db", "a/db=passing");
     assertThat(a.instances("web")).containsExactly("a/web=passing");
-    eventually(
-        () ->
-            assertThat(a.context().problems().list())
-                .anySatisfy(
-                    problem -> assertThat(problem.message()).contains("web.json", "70000")));
+    eventually(() ->
+        assertThat(a.context().problems().list())
+            .anySatisfy(problem -> assertThat(problem.message()).contains("web.json", "70000")));
 
     Files.delete(web);
     a.reload();
@@ -330,10 +325,9 @@ class RegistryTest {
     assertThat(a.catalog().service("db").tags()).containsExactly("primary");
     a.register("{'name':'db','tags':['spare'],'enable_tag_override':true}");
     assertThat(a.catalog().service("db").tags()).containsExactly("spare");
-    assertThatThrownBy(
-            () ->
-                a.registry()
-                    .registerExternal(host, true, Service.of("web", "web", "", 0, "x"), List.of()))
+    assertThatThrownBy(() ->
+            a.registry()
+                .registerExternal(host, true, Service.of("web", "web", "", 0, "x"), List.of()))
         .hasMessageContaining("writes its own rows");
   }
 
@@ -393,10 +387,8 @@ class RegistryTest {
             + Feed.KEYS_MAX
             + ") INSERT INTO discovery_services (node, id, name) SELECT 'bulk', i, 'bulk' FROM n");
 
-    eventually(
-        () ->
-            assertThat(a.catalog().service("bulk").instances().size())
-                .isEqualTo(Feed.KEYS_MAX + 1));
+    eventually(() ->
+        assertThat(a.catalog().service("bulk").instances().size()).isEqualTo(Feed.KEYS_MAX + 1));
     a.execute("UPDATE discovery_services SET name = 'web' WHERE id = '7'");
     a.expect("web", "bulk/7=passing");
   }

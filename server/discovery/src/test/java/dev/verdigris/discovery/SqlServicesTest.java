@@ -186,9 +186,8 @@ class SqlServicesTest {
 
     a.execute("UPDATE machines SET id = 'z' || id");
 
-    eventually(
-        () ->
-            assertThat(a.instances("shop")).hasSize(1500).allMatch(each -> each.startsWith("a/z")));
+    eventually(() ->
+        assertThat(a.instances("shop")).hasSize(1500).allMatch(each -> each.startsWith("a/z")));
     assertThat(sizes).hasSizeGreaterThan(2).allMatch(size -> size >= 1500);
   }
 
@@ -312,10 +311,8 @@ class SqlServicesTest {
 
     a.sqlServices = Map.of("renamed", ALL + " WHERE id = 'm1'");
     a.reload();
-    eventually(
-        () ->
-            assertThat(requireNonNull(a.catalog().instance("a", "m1")).query())
-                .isEqualTo("renamed"));
+    eventually(() ->
+        assertThat(requireNonNull(a.catalog().instance("a", "m1")).query()).isEqualTo("renamed"));
     assertThat(sizes).doesNotContain(0, -1);
 
     a.sqlServices = Map.of();
@@ -338,11 +335,10 @@ class SqlServicesTest {
 
     a.expect("large");
     assertThat(isComplete("large")).isFalse();
-    eventually(
-        () ->
-            assertThat(a.registry().problems())
-                .extracting(HealthProblem::reason)
-                .containsExactly(Catalog.INCOMPLETE));
+    eventually(() ->
+        assertThat(a.registry().problems())
+            .extracting(HealthProblem::reason)
+            .containsExactly(Catalog.INCOMPLETE));
 
     a.execute("DELETE FROM machines WHERE id LIKE 'm%'");
     eventually(() -> assertThat(isComplete("large")).isTrue());

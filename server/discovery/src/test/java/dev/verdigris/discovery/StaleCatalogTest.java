@@ -49,10 +49,9 @@ class StaleCatalogTest {
         Replica.open(
             ReplicaConfig.file(stopped.data.resolve("state.db"), null),
             new HybridClock(() -> System.currentTimeMillis() * 1_000_000))) {
-      replica.transact(
-          session ->
-              session.execute("DELETE FROM discovery_services WHERE node = 'away'")
-                  + session.execute("DELETE FROM discovery_nodes WHERE name = 'away'"));
+      replica.transact(session ->
+          session.execute("DELETE FROM discovery_services WHERE node = 'away'")
+              + session.execute("DELETE FROM discovery_nodes WHERE name = 'away'"));
       for (int scan = 0; scan < 2; scan++) { // the first scan only stores the marks
         replica.reap(_ -> new Reaper.Rule(Long.MAX_VALUE, null));
       }

@@ -84,18 +84,17 @@ final class TestRelay implements AutoCloseable {
   private static void pump(DatagramChannel channel, Receiver receiver) {
     Thread.ofPlatform()
         .daemon()
-        .start(
-            () -> {
-              ByteBuffer packet = ByteBuffer.allocate(65_536);
-              try {
-                while (true) {
-                  SocketAddress source = channel.receive(packet.clear());
-                  receiver.receive(source, packet.flip());
-                }
-              } catch (IOException _) {
-                // The relay was closed.
-              }
-            });
+        .start(() -> {
+          ByteBuffer packet = ByteBuffer.allocate(65_536);
+          try {
+            while (true) {
+              SocketAddress source = channel.receive(packet.clear());
+              receiver.receive(source, packet.flip());
+            }
+          } catch (IOException _) {
+            // The relay was closed.
+          }
+        });
   }
 
   @Override

@@ -129,15 +129,14 @@ final class QueryHandler implements Route.InlineHandler {
     long started = System.nanoTime();
     try {
       byte[] result =
-          store.tryQueryInline(
-              session -> {
-                session.restrictTables(exchange.principal().tablePolicy());
-                var lines = new ShortResult(INLINE_BYTES_MAX);
-                readInline(session, query, lines);
-                byte[] end = RowJson.end(System.nanoTime() - started);
-                lines.append(end, end.length);
-                return lines.toByteArray();
-              });
+          store.tryQueryInline(session -> {
+            session.restrictTables(exchange.principal().tablePolicy());
+            var lines = new ShortResult(INLINE_BYTES_MAX);
+            readInline(session, query, lines);
+            byte[] end = RowJson.end(System.nanoTime() - started);
+            lines.append(end, end.length);
+            return lines.toByteArray();
+          });
       if (result != null) {
         exchange.setExtraHeaders(headers);
         listener.onQuery(System.nanoTime() - started, true);

@@ -81,15 +81,14 @@ class HalfClosedTest {
     var release = new CountDownLatch(1);
     Thread busy =
         Thread.ofVirtual()
-            .start(
-                () ->
-                    node.store.transactUngrouped(
-                        Deadline.NONE,
-                        _ -> {
-                          isBusy.countDown();
-                          HttpNode.await().until(() -> release.getCount() == 0);
-                          return true;
-                        }));
+            .start(() ->
+                node.store.transactUngrouped(
+                    Deadline.NONE,
+                    _ -> {
+                      isBusy.countDown();
+                      HttpNode.await().until(() -> release.getCount() == 0);
+                      return true;
+                    }));
     isBusy.await();
     try (RawClient client = sendAndHalfClose(RawClient.post(TransactionHandler.PATH, INSERT))) {
       assertThat(client.response()).isEqualTo("HTTP/1.1 102 Processing\r\n\r\n");

@@ -152,11 +152,10 @@ class Http2Test {
     // On a busy machine, the first requests are too slow for the limit.
     HttpNode.await()
         .atMost(Duration.ofMinutes(5))
-        .until(
-            () -> {
-              client.startAndCancel(QueryHandler.PATH, 5_000);
-              return client.goAway.isDone();
-            });
+        .until(() -> {
+          client.startAndCancel(QueryHandler.PATH, 5_000);
+          return client.goAway.isDone();
+        });
 
     HttpNode.await().until(() -> node.server.openConnections() == 0);
   }

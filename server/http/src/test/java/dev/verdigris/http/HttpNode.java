@@ -150,11 +150,10 @@ final class HttpNode implements AutoCloseable {
     store.applySchema(
         Deadline.NONE,
         SCHEMA.stream()
-            .map(
-                sql ->
-                    sql.contains("TABLE " + table + "(")
-                        ? sql.replaceFirst("\\(", "(" + definition + ", ")
-                        : sql)
+            .map(sql ->
+                sql.contains("TABLE " + table + "(")
+                    ? sql.replaceFirst("\\(", "(" + definition + ", ")
+                    : sql)
             .toList());
   }
 

@@ -92,14 +92,13 @@ class IdempotencyAndPositionsTest {
     var key = new IdempotencyKeys.Key("ann", "k");
     var entry = new IdempotencyKeys.Entry("request", "result", null);
     assertThatIllegalStateException()
-        .isThrownBy(
-            () ->
-                node.store.transactUngrouped(
-                    Deadline.NONE,
-                    session -> {
-                      session.saveIdempotencyKey(key, entry, Instant.now());
-                      throw new IllegalStateException("roll back");
-                    }))
+        .isThrownBy(() ->
+            node.store.transactUngrouped(
+                Deadline.NONE,
+                session -> {
+                  session.saveIdempotencyKey(key, entry, Instant.now());
+                  throw new IllegalStateException("roll back");
+                }))
         .withMessage("roll back");
     assertThat(transact("k", INSERT).statusCode())
         .as("after the creation of the table was rolled back")

@@ -51,9 +51,8 @@ class LimitsTest {
               "[\"SELECT"));
       String body = "[\"SELECT '" + "x".repeat(60_000) + "' WHERE 0\"]";
       HttpNode.await()
-          .until(
-              () ->
-                  node.transact(body).headers().firstValue("retry-after").equals(Optional.of("1")));
+          .until(() ->
+              node.transact(body).headers().firstValue("retry-after").equals(Optional.of("1")));
       assertThat(node.transact("[\"SELECT 1 WHERE 0\"]").statusCode()).isEqualTo(200);
     }
   }

@@ -411,12 +411,11 @@ class SubscriptionsTest {
         assertThat(rejected.body()).isEqualTo("too many streams are open");
       }
       HttpNode.await()
-          .until(
-              () -> {
-                try (StreamClient next = StreamClient.post(small, SubscriptionHandler.PATH, ALL)) {
-                  return next.response.statusCode() == 200;
-                }
-              });
+          .until(() -> {
+            try (StreamClient next = StreamClient.post(small, SubscriptionHandler.PATH, ALL)) {
+              return next.response.statusCode() == 200;
+            }
+          });
     }
   }
 }

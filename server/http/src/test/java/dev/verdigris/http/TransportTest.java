@@ -274,15 +274,14 @@ class TransportTest {
     try (ExecutorService requests = Executors.newVirtualThreadPerTaskExecutor();
         HttpNode busy = HttpNode.start()) {
       var _ =
-          requests.submit(
-              () ->
-                  busy.store.transact(
-                      Deadline.NONE,
-                      _ -> {
-                        writerBlocked.countDown();
-                        awaitQuietly(release);
-                        return true;
-                      }));
+          requests.submit(() ->
+              busy.store.transact(
+                  Deadline.NONE,
+                  _ -> {
+                    writerBlocked.countDown();
+                    awaitQuietly(release);
+                    return true;
+                  }));
       writerBlocked.await();
       var waiting =
           Stream.generate(() -> requests.submit(() -> busy.transact(OK))).limit(128).toList();
@@ -307,15 +306,14 @@ class TransportTest {
     try (ExecutorService requests = Executors.newVirtualThreadPerTaskExecutor();
         HttpNode busy = HttpNode.start()) {
       var _ =
-          requests.submit(
-              () ->
-                  busy.store.transact(
-                      Deadline.NONE,
-                      _ -> {
-                        writerBlocked.countDown();
-                        awaitQuietly(release);
-                        return true;
-                      }));
+          requests.submit(() ->
+              busy.store.transact(
+                  Deadline.NONE,
+                  _ -> {
+                    writerBlocked.countDown();
+                    awaitQuietly(release);
+                    return true;
+                  }));
       writerBlocked.await();
       try {
         HttpResponse<String> late =

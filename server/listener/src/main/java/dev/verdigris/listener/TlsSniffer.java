@@ -33,12 +33,11 @@ final class TlsSniffer extends ByteToMessageDecoder {
       SocketAddress client = ctx.channel().remoteAddress();
       var tls = new SslHandler(engine);
       tls.handshakeFuture()
-          .addListener(
-              handshake -> {
-                if (!handshake.isSuccess()) {
-                  log.recordFailure(client, handshake.cause());
-                }
-              });
+          .addListener(handshake -> {
+            if (!handshake.isSuccess()) {
+              log.recordFailure(client, handshake.cause());
+            }
+          });
       ctx.pipeline().replace(this, null, tls);
       return;
     }

@@ -92,22 +92,20 @@ public final class Traces implements AutoCloseable {
               .disableShutdownHook()
               .addPropertiesSupplier(() -> DEFAULTS)
               .addPropertiesCustomizer(variables -> enforcedProperties(collector, variables))
-              .addResourceCustomizer(
-                  (given, _) ->
-                      Resource.create(
-                              Attributes.of(
-                                  stringKey("service.version"),
-                                  version,
-                                  stringKey("service.instance.id"),
-                                  self.toString()))
-                          .merge(given))
-              .addSpanExporterCustomizer(
-                  (exporter, _) ->
-                      collector != null
-                              && HttpUrls.needsResolving(collector)
-                              && exporter instanceof OtlpHttpSpanExporter http
-                          ? new ResolvingSpanExporter(collector, http)
-                          : exporter)
+              .addResourceCustomizer((given, _) ->
+                  Resource.create(
+                          Attributes.of(
+                              stringKey("service.version"),
+                              version,
+                              stringKey("service.instance.id"),
+                              self.toString()))
+                      .merge(given))
+              .addSpanExporterCustomizer((exporter, _) ->
+                  collector != null
+                          && HttpUrls.needsResolving(collector)
+                          && exporter instanceof OtlpHttpSpanExporter http
+                      ? new ResolvingSpanExporter(collector, http)
+                      : exporter)
               .addTracerProviderCustomizer(
                   (tracers, _) -> tracers.setIdGenerator(new SpanIdGenerator()))
               .build()

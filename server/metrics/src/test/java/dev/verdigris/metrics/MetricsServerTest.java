@@ -143,14 +143,13 @@ class MetricsServerTest {
 
   @Test
   void bindFailureReportsAddress() {
-    assertThatThrownBy(
-            () ->
-                new MetricsServer(
-                    server.addresses().getFirst(),
-                    null,
-                    metrics,
-                    () -> null,
-                    SocketBinder.withoutStore()))
+    assertThatThrownBy(() ->
+            new MetricsServer(
+                server.addresses().getFirst(),
+                null,
+                metrics,
+                () -> null,
+                SocketBinder.withoutStore()))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("cannot listen for Prometheus on " + server.addresses().getFirst());
   }

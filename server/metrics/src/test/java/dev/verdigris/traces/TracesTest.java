@@ -61,11 +61,10 @@ class TracesTest {
     received.add(body);
     SPAN.matcher(body)
         .results()
-        .forEach(
-            span ->
-                tracesByName
-                    .computeIfAbsent(span.group(2), _ -> new ConcurrentSkipListSet<>())
-                    .add(span.group(1)));
+        .forEach(span ->
+            tracesByName
+                .computeIfAbsent(span.group(2), _ -> new ConcurrentSkipListSet<>())
+                .add(span.group(1)));
     exchange.sendResponseHeaders(200, -1);
     exchange.close();
   }
@@ -154,10 +153,9 @@ class TracesTest {
       }
     }
     awaitExport()
-        .untilAsserted(
-            () ->
-                assertThat(tracesOf("POST /v1/transactions"))
-                    .hasSizeBetween(WRITES / 4, WRITES * 3 / 4)
-                    .isEqualTo(tracesOf("merge")));
+        .untilAsserted(() ->
+            assertThat(tracesOf("POST /v1/transactions"))
+                .hasSizeBetween(WRITES / 4, WRITES * 3 / 4)
+                .isEqualTo(tracesOf("merge")));
   }
 }

@@ -59,14 +59,13 @@ record AgentState(
             new TreeMap<>(),
             new ArrayList<>(files.errors()));
     listed.keySet().removeAll(files.instances());
-    listed.forEach(
-        (id, json) -> {
-          try {
-            state.services.put(id, ApiEntries.service(json));
-          } catch (InvalidDefinitionException invalid) {
-            state.losses.add("service " + id + ": " + invalid.getMessage());
-          }
-        });
+    listed.forEach((id, json) -> {
+      try {
+        state.services.put(id, ApiEntries.service(json));
+      } catch (InvalidDefinitionException invalid) {
+        state.losses.add("service " + id + ": " + invalid.getMessage());
+      }
+    });
     Map<String, Object> persisted = persistedChecks(agent.dataDirectory());
     for (Check each : state.states.values()) {
       if (!each.isMaintenance()) {

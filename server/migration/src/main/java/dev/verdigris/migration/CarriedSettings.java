@@ -114,15 +114,14 @@ record CarriedSettings(
     }
     Map<String, String> overridden = missingIn(node.locator().readConfig());
     var losses = new ArrayList<Loss>();
-    missing.forEach(
-        (key, line) -> {
-          if (overridden.containsKey(key)) {
-            losses.add(
-                Loss.ofSetting(key, "the node's own configuration overrides the agent's " + line));
-          } else {
-            report.line("Updated " + BesideConsul.FILE + ": " + line);
-          }
-        });
+    missing.forEach((key, line) -> {
+      if (overridden.containsKey(key)) {
+        losses.add(
+            Loss.ofSetting(key, "the node's own configuration overrides the agent's " + line));
+      } else {
+        report.line("Updated " + BesideConsul.FILE + ": " + line);
+      }
+    });
     return losses;
   }
 

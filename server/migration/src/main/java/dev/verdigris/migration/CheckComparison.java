@@ -95,10 +95,9 @@ final class CheckComparison {
     awaitAgent();
     runOnNode();
     return open.values().stream()
-        .map(
-            each ->
-                new Difference(
-                    "check " + each.check.id(), Set.of(each.consul.last), Set.of(each.node.last)))
+        .map(each ->
+            new Difference(
+                "check " + each.check.id(), Set.of(each.consul.last), Set.of(each.node.last)))
         .map(Difference::toString)
         .toList();
   }
@@ -146,13 +145,12 @@ final class CheckComparison {
   private void readAgent() throws IOException {
     Map<String, Check> states = AgentState.states(move.consul().get("agent/checks"));
     open.keySet().retainAll(states.keySet());
-    states.forEach(
-        (id, state) -> {
-          Trial trial = open.get(id);
-          if (trial != null) {
-            trial.consul.add(state.status(), state.output());
-          }
-        });
+    states.forEach((id, state) -> {
+      Trial trial = open.get(id);
+      if (trial != null) {
+        trial.consul.add(state.status(), state.output());
+      }
+    });
     open.values().removeIf(Trial::hasAgreed);
   }
 }

@@ -73,12 +73,11 @@ final class Comparison {
   private static Map<String, String> differing(
       Map<String, String> hashes, Map<String, String> others) {
     var answers = new HashMap<String, String>();
-    hashes.forEach(
-        (key, hash) -> {
-          if (!hash.equals(others.get(key))) {
-            answers.put("key " + key, "a value with the hash " + hash.substring(0, 6));
-          }
-        });
+    hashes.forEach((key, hash) -> {
+      if (!hash.equals(others.get(key))) {
+        answers.put("key " + key, "a value with the hash " + hash.substring(0, 6));
+      }
+    });
     return answers;
   }
 

@@ -162,14 +162,13 @@ final class ConsulAcls {
           .computeIfAbsent(identity.name(), _ -> new ArrayList<>())
           .addAll(identity.datacenters());
     }
-    datacenters.forEach(
-        (name, listed) -> {
-          if (appliesHere(listed)) {
-            rules.add(new Policy.Rule(Resource.SERVICE, false, name, Access.WRITE));
-            rules.add(all(Resource.SERVICE, Access.READ));
-            rules.add(all(Resource.NODE, Access.READ));
-          }
-        });
+    datacenters.forEach((name, listed) -> {
+      if (appliesHere(listed)) {
+        rules.add(new Policy.Rule(Resource.SERVICE, false, name, Access.WRITE));
+        rules.add(all(Resource.SERVICE, Access.READ));
+        rules.add(all(Resource.NODE, Access.READ));
+      }
+    });
   }
 
   private void addNodeIdentities(List<AclGrants.NodeIdentity> identities, List<Policy.Rule> rules) {

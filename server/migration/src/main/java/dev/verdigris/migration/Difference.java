@@ -34,12 +34,11 @@ record Difference(String question, Set<String> inConsul, Set<String> inNode) {
     var questions = new TreeSet<>(consul.keySet());
     questions.addAll(node.keySet());
     return questions.stream()
-        .map(
-            each ->
-                new Difference(
-                    each,
-                    Set.of(consul.getOrDefault(each, "nothing")),
-                    Set.of(node.getOrDefault(each, "nothing"))))
+        .map(each ->
+            new Difference(
+                each,
+                Set.of(consul.getOrDefault(each, "nothing")),
+                Set.of(node.getOrDefault(each, "nothing"))))
         .filter(each -> !each.inConsul.equals(each.inNode))
         .toList();
   }

@@ -35,15 +35,14 @@ record ExternalNode(
     }
 
     private Object toJson() {
-      return FieldWriter.object(
-          json -> {
-            json.put("CheckID", id);
-            json.put("Definition", definition);
-            json.put("Name", name);
-            json.put("Notes", notes);
-            json.put("ServiceID", serviceId);
-            json.put("Status", status);
-          });
+      return FieldWriter.object(json -> {
+        json.put("CheckID", id);
+        json.put("Definition", definition);
+        json.put("Name", name);
+        json.put("Notes", notes);
+        json.put("ServiceID", serviceId);
+        json.put("Status", status);
+      });
     }
   }
 
@@ -52,10 +51,8 @@ record ExternalNode(
         JsonTrees.toText(
             List.of(
                 FieldWriter.object(this::writeNode),
-                FieldWriter.object(
-                    json ->
-                        services.forEach(
-                            (key, each) -> json.put(key, DefinitionWriter.service(each)))),
+                FieldWriter.object(json ->
+                    services.forEach((key, each) -> json.put(key, DefinitionWriter.service(each)))),
                 FieldWriter.object(
                     json -> checks.forEach((key, each) -> json.put(key, each.toJson()))))));
   }
@@ -65,17 +62,16 @@ record ExternalNode(
   /// @param serviceId empty for the checks of the node
   Object request(String serviceId) {
     Service service = services.get(serviceId);
-    return FieldWriter.object(
-        json -> {
-          writeNode(json);
-          json.put("Service", service == null ? null : DefinitionWriter.service(service));
-          json.put(
-              "Checks",
-              checks.values().stream()
-                  .filter(each -> each.serviceId().equals(serviceId))
-                  .map(Check::toJson)
-                  .toList());
-        });
+    return FieldWriter.object(json -> {
+      writeNode(json);
+      json.put("Service", service == null ? null : DefinitionWriter.service(service));
+      json.put(
+          "Checks",
+          checks.values().stream()
+              .filter(each -> each.serviceId().equals(serviceId))
+              .map(Check::toJson)
+              .toList());
+    });
   }
 
   private void writeNode(FieldWriter json) {

@@ -136,18 +136,16 @@ record Keys(
     var batch = new HashMap<String, Entry>();
     var chars = new AtomicLong();
     if (!plan.writes().isEmpty()) {
-      source.forEach(
-          entry -> {
-            if (plan.writes().containsKey(entry.key)) {
-              batch.put(entry.key, entry);
-              if (chars.addAndGet(entry.hex.length()) >= BATCH_CHARS
-                  || batch.size() >= BATCH_KEYS) {
-                write(node, batch, plan, outcomes);
-                batch.clear();
-                chars.set(0);
-              }
-            }
-          });
+      source.forEach(entry -> {
+        if (plan.writes().containsKey(entry.key)) {
+          batch.put(entry.key, entry);
+          if (chars.addAndGet(entry.hex.length()) >= BATCH_CHARS || batch.size() >= BATCH_KEYS) {
+            write(node, batch, plan, outcomes);
+            batch.clear();
+            chars.set(0);
+          }
+        }
+      });
       write(node, batch, plan, outcomes);
     }
     for (List<String> keys :
@@ -185,19 +183,18 @@ record Keys(
       LocalNode node, Map<String, String> wanted, Map<String, String> planned, Outcomes outcomes) {
     NodeKeys present = NodeKeys.read(node, wanted.keySet());
     var due = new HashMap<String, String>();
-    wanted.forEach(
-        (key, hash) -> {
-          String ours = present.hashOf(key);
-          if (ours.equals(planned.get(key))) {
-            due.put(key, hash);
-          } else if (present.isImported(key)) {
-            inConsul.put(key, ours);
-          } else if (ours.equals(hash)) {
-            outcomes.copied(key, hash);
-          } else {
-            outcomes.conflicted(key, "it was written in Verdigris during the import");
-          }
-        });
+    wanted.forEach((key, hash) -> {
+      String ours = present.hashOf(key);
+      if (ours.equals(planned.get(key))) {
+        due.put(key, hash);
+      } else if (present.isImported(key)) {
+        inConsul.put(key, ours);
+      } else if (ours.equals(hash)) {
+        outcomes.copied(key, hash);
+      } else {
+        outcomes.conflicted(key, "it was written in Verdigris during the import");
+      }
+    });
     return due;
   }
 

@@ -78,9 +78,8 @@ final class MoveCheck {
   private void count(Dataset data) {
     found.carried().add(data.kind() + ": " + data.inConsul().size() + ", with `consul import`");
     data.unsupported()
-        .forEach(
-            (name, reason) ->
-                addLoss(Loss.Kind.SKIPPED_ITEMS, data.kind() + " " + name + ": " + reason));
+        .forEach((name, reason) ->
+            addLoss(Loss.Kind.SKIPPED_ITEMS, data.kind() + " " + name + ": " + reason));
   }
 
   private void checkKeys(Keys keys) {

@@ -149,10 +149,9 @@ final class Rehearsal {
             AgentDns.read(agent, move.files()),
             aclsHideNames);
     dns.addNode(agent.name());
-    samples.forEach(
-        (datacenter, services) ->
-            services.forEach(
-                each -> dns.addService(each, local.getOrDefault(each, List.of()), datacenter)));
+    samples.forEach((datacenter, services) ->
+        services.forEach(
+            each -> dns.addService(each, local.getOrDefault(each, List.of()), datacenter)));
     List<String> differences = dns.differences();
     dnsQueries = dns.size();
     return differences;

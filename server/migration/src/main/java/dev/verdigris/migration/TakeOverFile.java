@@ -79,10 +79,8 @@ final class TakeOverFile {
     var lines = new ArrayList<String>();
     List<InetSocketAddress> bypasses =
         own.stream()
-            .filter(
-                each ->
-                    each.getPort() == BesideConsul.API_PORT
-                        && each.getAddress().isLoopbackAddress())
+            .filter(each ->
+                each.getPort() == BesideConsul.API_PORT && each.getAddress().isLoopbackAddress())
             .toList();
     if (agent.guardsApi() && own.removeAll(bypasses)) {
       lines.add("consul_api_admin_addr = " + addresses(List.of(), bypasses));

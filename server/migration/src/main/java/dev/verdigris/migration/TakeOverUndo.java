@@ -184,10 +184,9 @@ final class TakeOverUndo {
     Map<String, String> statuses = theirs.statuses();
     boolean isUnchecked =
         AgentState.ofNode(node).states().values().stream()
-            .anyMatch(
-                each ->
-                    each.status() != Status.CRITICAL
-                        && Status.CRITICAL.label().equals(statuses.get(each.id())));
+            .anyMatch(each ->
+                each.status() != Status.CRITICAL
+                    && Status.CRITICAL.label().equals(statuses.get(each.id())));
     String name = ConsulClient.encode(agent.name());
     var inCatalog = new TreeMap<String, String>();
     try {

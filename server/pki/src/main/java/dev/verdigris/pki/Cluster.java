@@ -58,11 +58,10 @@ interface Cluster {
   /// Returns the nodes in the replicated records.
   default List<Ledger.Entry> nodes() {
     return read(NODES).entrySet().stream()
-        .flatMap(
-            each ->
-                Ledger.Entry.parse(each.getValue())
-                    .filter(node -> node.id().equals(each.getKey()))
-                    .stream())
+        .flatMap(each ->
+            Ledger.Entry.parse(each.getValue())
+                .filter(node -> node.id().equals(each.getKey()))
+                .stream())
         .toList();
   }
 

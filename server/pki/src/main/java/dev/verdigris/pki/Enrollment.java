@@ -98,12 +98,11 @@ public final class Enrollment {
 
   static NodeSubject subjectOf(PkiFiles files, X509Certificate certificate) throws PkiException {
     return NodeSubject.of(certificate)
-        .orElseThrow(
-            () ->
-                new PkiException(
-                    files.node()
-                        + " was not created by `verdigris init` or `verdigris join`; remove [pki]"
-                        + " to use your own certificates"));
+        .orElseThrow(() ->
+            new PkiException(
+                files.node()
+                    + " was not created by `verdigris init` or `verdigris join`; remove [pki]"
+                    + " to use your own certificates"));
   }
 
   /// Checks that a token is for the cluster of the CA in the directory, if there is one. If the token's

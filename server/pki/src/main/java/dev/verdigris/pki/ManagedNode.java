@@ -119,13 +119,12 @@ final class ManagedNode implements AutoCloseable {
           .createIntermediate(
               pki.keys()
                   .root()
-                  .orElseThrow(
-                      () ->
-                          new PkiException(
-                              "pki.bind_addr is set, but this node has neither "
-                                  + pki.files().signer()
-                                  + " nor the CA's key in "
-                                  + pki.files().authorityKey())),
+                  .orElseThrow(() ->
+                      new PkiException(
+                          "pki.bind_addr is set, but this node has neither "
+                              + pki.files().signer()
+                              + " nor the CA's key in "
+                              + pki.files().authorityKey())),
               subject());
     }
     if (Files.exists(pki.files().signer())) {

@@ -163,11 +163,10 @@ final class PkiComponent implements Component<PkiConfig> {
                 + " `[pki]`.",
             () ->
                 Optional.ofNullable(managed)
-                    .map(
-                        node ->
-                            (node.certificate().getNotAfter().toInstant().toEpochMilli()
-                                    - System.currentTimeMillis())
-                                / 1e3)
+                    .map(node ->
+                        (node.certificate().getNotAfter().toInstant().toEpochMilli()
+                                - System.currentTimeMillis())
+                            / 1e3)
                     .orElse(Double.NaN)),
         Metric.counter(
             "verdigris_pki_renewals_failed_total",

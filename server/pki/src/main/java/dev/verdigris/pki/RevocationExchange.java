@@ -55,12 +55,11 @@ final class RevocationExchange {
 
   private void receive(Map<String, String> records) {
     var received = new ArrayList<X509CRL>();
-    records.forEach(
-        (id, value) -> {
-          if (!known.isRevoked(id) && !hasEnded(value, clock.instant())) {
-            authenticate(id, value).ifPresent(received::add);
-          }
-        });
+    records.forEach((id, value) -> {
+      if (!known.isRevoked(id) && !hasEnded(value, clock.instant())) {
+        authenticate(id, value).ifPresent(received::add);
+      }
+    });
     known.addUnsaved(received);
   }
 

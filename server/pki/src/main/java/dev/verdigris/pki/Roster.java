@@ -32,12 +32,11 @@ final class Roster {
     nodes.forEach(each -> retired.add(each.endpoint().toString()));
     this.nodes.forEach(each -> retired.remove(each.endpoint().toString()));
     // A host that has joined again has two entries with the same actor.
-    this.nodes.forEach(
-        each ->
-            byActor.merge(
-                each.actor(),
-                each,
-                (one, other) -> one.expires().isAfter(other.expires()) ? one : other));
+    this.nodes.forEach(each ->
+        byActor.merge(
+            each.actor(),
+            each,
+            (one, other) -> one.expires().isAfter(other.expires()) ? one : other));
     this.runningActors = running.stream().map(Cluster.Member::actor).collect(Collectors.toSet());
     this.unreported =
         running.stream()
@@ -136,11 +135,10 @@ final class Roster {
     var members = new ArrayList<>(running);
     Collections.shuffle(members.subList(1, members.size()));
     return members.stream()
-        .map(
-            each ->
-                Optional.ofNullable(byActor.get(each.actor()))
-                    .map(Ledger.Entry::endpoint)
-                    .orElse(each.address()))
+        .map(each ->
+            Optional.ofNullable(byActor.get(each.actor()))
+                .map(Ledger.Entry::endpoint)
+                .orElse(each.address()))
         .filter(each -> !each.equals(except))
         .distinct()
         .limit(BOOTSTRAP_PEERS)

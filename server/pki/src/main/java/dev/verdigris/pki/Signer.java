@@ -68,10 +68,9 @@ final class Signer {
     }
     return pki.keys()
         .issuer()
-        .orElseThrow(
-            () ->
-                new PkiException(
-                    "this signer has no key under the current CA; run `verdigris ca add-signer`"));
+        .orElseThrow(() ->
+            new PkiException(
+                "this signer has no key under the current CA; run `verdigris ca add-signer`"));
   }
 
   /// Returns the listener's credentials, whose chain has a certificate with the root's key.
@@ -227,10 +226,9 @@ final class Signer {
         tokens().stream()
             .filter(each -> each.id().equals(id))
             .findAny()
-            .orElseThrow(
-                () ->
-                    new PkiException(
-                        "no active join token has this ID; see `verdigris join-token list`"));
+            .orElseThrow(() ->
+                new PkiException(
+                    "no active join token has this ID; see `verdigris join-token list`"));
     if (token.isUnlimited()) {
       revoke(
           List.of(
@@ -250,11 +248,10 @@ final class Signer {
     if (found.isEmpty() || found.get().isUnlimited()) {
       requireReady(); // the token, or its revocation, may not have arrived yet
     }
-    return found.orElseThrow(
-        () ->
-            new PkiException(
-                "the join token has expired, is used up, was revoked or is limited to another"
-                    + " signer; create another on a signer with `verdigris join-token create`"));
+    return found.orElseThrow(() ->
+        new PkiException(
+            "the join token has expired, is used up, was revoked or is limited to another"
+                + " signer; create another on a signer with `verdigris join-token create`"));
   }
 
   private void requireReady() throws PkiException {
@@ -303,10 +300,8 @@ final class Signer {
       return false; // a new host
     }
     return roster.named(applicant.name()).stream()
-            .allMatch(
-                each ->
-                    each.subject().equals(previous)
-                        && !each.endpoint().equals(applicant.endpoint()))
+            .allMatch(each ->
+                each.subject().equals(previous) && !each.endpoint().equals(applicant.endpoint()))
         && previous.name().equalsIgnoreCase(applicant.name());
   }
 
@@ -425,9 +420,8 @@ final class Signer {
       throws PkiException, TlsException {
     List<Ledger.Entry> matches =
         registry.nodes().stream()
-            .filter(
-                each ->
-                    each.subject().name().equalsIgnoreCase(nameOrId) || each.id().equals(nameOrId))
+            .filter(each ->
+                each.subject().name().equalsIgnoreCase(nameOrId) || each.id().equals(nameOrId))
             .toList();
     List<Revocation> revocations =
         matches.isEmpty() && requester.equals(self) && Lifetimes.NODE_ID.matcher(nameOrId).matches()

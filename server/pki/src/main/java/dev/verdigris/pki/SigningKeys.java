@@ -69,14 +69,13 @@ final class SigningKeys {
 
   Issuer requireRoot() throws PkiException, TlsException {
     return root()
-        .orElseThrow(
-            () ->
-                new PkiException(
-                    files.authorityKey()
-                        + (Files.exists(files.authorityKey())
-                            ? " is the key of a CA that a rotation has replaced"
-                            : " does not exist")
-                        + "; specify the CA's key with --ca-key"));
+        .orElseThrow(() ->
+            new PkiException(
+                files.authorityKey()
+                    + (Files.exists(files.authorityKey())
+                        ? " is the key of a CA that a rotation has replaced"
+                        : " does not exist")
+                    + "; specify the CA's key with --ca-key"));
   }
 
   synchronized Optional<Issuer> intermediate() throws TlsException {
@@ -112,11 +111,10 @@ final class SigningKeys {
   /// Returns empty if the chain of `own` leads to no trusted root.
   Optional<Issuer> issuerOf(Credentials own) {
     return Chains.rootOf(own.chain(), trust.roots())
-        .map(
-            found ->
-                new Issuer(
-                    new Credentials(own.key(), Chains.concat(own.chain(), trust.crossChain(found))),
-                    found));
+        .map(found ->
+            new Issuer(
+                new Credentials(own.key(), Chains.concat(own.chain(), trust.crossChain(found))),
+                found));
   }
 
   synchronized void install(List<X509Certificate> chain, PrivateKey key) throws TlsException {

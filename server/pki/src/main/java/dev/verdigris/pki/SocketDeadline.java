@@ -11,14 +11,13 @@ final class SocketDeadline implements AutoCloseable {
 
   SocketDeadline(Socket socket, Duration limit) {
     timer =
-        Thread.startVirtualThread(
-            () -> {
-              try (socket) {
-                Thread.sleep(limit);
-              } catch (InterruptedException | IOException _) {
-                // The exchange is over, and the socket is closed either way.
-              }
-            });
+        Thread.startVirtualThread(() -> {
+          try (socket) {
+            Thread.sleep(limit);
+          } catch (InterruptedException | IOException _) {
+            // The exchange is over, and the socket is closed either way.
+          }
+        });
   }
 
   @Override

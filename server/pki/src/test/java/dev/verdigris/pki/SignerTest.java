@@ -136,12 +136,11 @@ class SignerTest {
             tls.getServerSocketFactory().createServerSocket(0, 1, ANY_PORT.getAddress());
         var threads = Executors.newVirtualThreadPerTaskExecutor()) {
       Future<Integer> firstByte =
-          threads.submit(
-              () -> {
-                try (Socket client = listener.accept()) {
-                  return client.getInputStream().read();
-                }
-              });
+          threads.submit(() -> {
+            try (Socket client = listener.accept()) {
+              return client.getInputStream().read();
+            }
+          });
       JoinToken token = token(1);
       var impostor = new Endpoint("127.0.0.1", listener.getLocalPort());
 
@@ -354,10 +353,8 @@ class SignerTest {
   @Test
   void signerWithoutTheRootKeyCanNeitherAddSignersNorReplaceTheCa() throws Exception {
     NodePki second = joinSigner("second");
-    assertThatThrownBy(
-            () ->
-                signerOf(second)
-                    .createToken(address(), new TokenLimits(HOUR, 1, false, true), null))
+    assertThatThrownBy(() ->
+            signerOf(second).createToken(address(), new TokenLimits(HOUR, 1, false, true), null))
         .hasMessageContaining("--ca-key");
 
     SigningKeys.Issuer own = second.keys().intermediate().orElseThrow();

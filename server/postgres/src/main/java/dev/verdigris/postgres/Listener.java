@@ -175,20 +175,19 @@ final class Listener implements AutoCloseable {
     Thread.ofPlatform()
         .name("postgres")
         .daemon()
-        .start(
-            () -> {
-              Thread loginTimer = Thread.startVirtualThread(() -> closeAfterLoginTimeout(socket));
-              try {
-                serve(socket, loginTimer);
-              } catch (IOException
-                  | ProtocolViolationException
-                  | ClientDisconnectedException disconnected) {
-                LOG.log(Level.DEBUG, "PostgreSQL client disconnected", disconnected);
-              } finally {
-                loginTimer.interrupt();
-                releaseConnection(socket);
-              }
-            });
+        .start(() -> {
+          Thread loginTimer = Thread.startVirtualThread(() -> closeAfterLoginTimeout(socket));
+          try {
+            serve(socket, loginTimer);
+          } catch (IOException
+              | ProtocolViolationException
+              | ClientDisconnectedException disconnected) {
+            LOG.log(Level.DEBUG, "PostgreSQL client disconnected", disconnected);
+          } finally {
+            loginTimer.interrupt();
+            releaseConnection(socket);
+          }
+        });
   }
 
   /// Closes the socket unless this thread is interrupted first. A read timeout would leave the

@@ -53,13 +53,12 @@ public final class PostgresServer implements AutoCloseable {
       SessionListener sessionListener,
       SocketBinder sockets)
       throws IOException {
-    store.prepareWriter(
-        writer -> {
-          Functions.register(writer, store.statements());
-          InsertedKeys.registerOnWriter(writer);
-          LockingStep.register(writer);
-          ConstraintErrors.register(writer);
-        });
+    store.prepareWriter(writer -> {
+      Functions.register(writer, store.statements());
+      InsertedKeys.registerOnWriter(writer);
+      LockingStep.register(writer);
+      ConstraintErrors.register(writer);
+    });
     var services =
         new Services(
             store,

@@ -64,11 +64,10 @@ class DialectTest {
   private static String summary(List<String> responses) {
     return responses.stream()
         .filter(response -> response.startsWith("D(") || response.startsWith("E "))
-        .map(
-            response ->
-                response.startsWith("E ")
-                    ? response.substring(2, 7)
-                    : response.substring(2, response.length() - 1))
+        .map(response ->
+            response.startsWith("E ")
+                ? response.substring(2, 7)
+                : response.substring(2, response.length() - 1))
         .collect(Collectors.joining(";"));
   }
 

@@ -86,11 +86,10 @@ class DumpTest {
     var statement = new StringBuilder();
     List<String> lines =
         dump.lines()
-            .filter(
-                line ->
-                    !line.startsWith("--")
-                        && !line.startsWith("\\restrict")
-                        && !line.startsWith("\\unrestrict"))
+            .filter(line ->
+                !line.startsWith("--")
+                    && !line.startsWith("\\restrict")
+                    && !line.startsWith("\\unrestrict"))
             .toList();
     for (int i = 0; i < lines.size(); i++) {
       statement.append(lines.get(i)).append('\n');
@@ -117,15 +116,14 @@ class DumpTest {
   private void replicateToPeer() {
     node.store()
         .versionVector()
-        .forEach(
-            (actor, versions) -> {
-              var changesets = new ArrayList<Changeset>();
-              node.store()
-                  .read(
-                      List.of(new Need.Whole(actor, VersionRange.of(1, versions.head().value()))),
-                      changesets::add);
-              assertThat(peer.apply(changesets).parked()).isEmpty();
-            });
+        .forEach((actor, versions) -> {
+          var changesets = new ArrayList<Changeset>();
+          node.store()
+              .read(
+                  List.of(new Need.Whole(actor, VersionRange.of(1, versions.head().value()))),
+                  changesets::add);
+          assertThat(peer.apply(changesets).parked()).isEmpty();
+        });
   }
 
   private List<String> queryPeer(String sql) {

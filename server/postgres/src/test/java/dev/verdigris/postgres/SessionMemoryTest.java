@@ -96,13 +96,12 @@ class SessionMemoryTest {
   @Test
   void bufferedCursorsStopAtTheBudgetUntilTheTransactionEnds() {
     client.query("BEGIN; INSERT INTO t VALUES (1)");
-    repeatUntilRejected(
-        i ->
-            "DECLARE c"
-                + i
-                + " CURSOR FOR SELECT repeat('x', 1000) FROM generate_series(1, 1000); FETCH 1 FROM"
-                + " c"
-                + i);
+    repeatUntilRejected(i ->
+        "DECLARE c"
+            + i
+            + " CURSOR FOR SELECT repeat('x', 1000) FROM generate_series(1, 1000); FETCH 1 FROM"
+            + " c"
+            + i);
     client.query("ROLLBACK");
     assertThat(client.query("SELECT 6 * 7").toString()).contains("42");
   }

@@ -48,13 +48,12 @@ class SessionTerminationTest {
       clients.removeLast().close();
       await()
           .atMost(Duration.ofMinutes(1))
-          .until(
-              () -> {
-                try (WireClient next = WireClient.connect(node.port())) {
-                  next.start("user", "read", "database", PostgresNode.DATABASE);
-                  return next.untilReady().contains("Z I");
-                }
-              });
+          .until(() -> {
+            try (WireClient next = WireClient.connect(node.port())) {
+              next.start("user", "read", "database", PostgresNode.DATABASE);
+              return next.untilReady().contains("Z I");
+            }
+          });
     } finally {
       clients.forEach(WireClient::close);
     }
@@ -105,11 +104,10 @@ class SessionTerminationTest {
         Connection working = withPassword()) {
       var started = new CountDownLatch(1);
       CompletableFuture<String> sqlState =
-          CompletableFuture.supplyAsync(
-              () -> {
-                started.countDown();
-                return sqlStateOf(working, "SELECT count(*) FROM (" + ENDLESS + ")");
-              });
+          CompletableFuture.supplyAsync(() -> {
+            started.countDown();
+            return sqlStateOf(working, "SELECT count(*) FROM (" + ENDLESS + ")");
+          });
       started.await();
       node.identities().replaceUsers(List.of());
       assertThat(sqlState.get()).isEqualTo("28000");

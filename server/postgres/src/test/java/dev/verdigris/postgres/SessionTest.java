@@ -162,15 +162,14 @@ class SessionTest {
             "n",
             "",
             "n")
-        .forEach(
-            (sql, columns) -> {
-              assertThat(client.parse("", sql).describe('S', "").syncAndRead())
-                  .as(sql)
-                  .containsExactly("1", "t()", columns, "Z I");
-              assertThat(client.parse("", sql).bind("").describe('P', "").syncAndRead())
-                  .as(sql)
-                  .containsExactly("1", "2", columns, "Z I");
-            });
+        .forEach((sql, columns) -> {
+          assertThat(client.parse("", sql).describe('S', "").syncAndRead())
+              .as(sql)
+              .containsExactly("1", "t()", columns, "Z I");
+          assertThat(client.parse("", sql).bind("").describe('P', "").syncAndRead())
+              .as(sql)
+              .containsExactly("1", "2", columns, "Z I");
+        });
   }
 
   @Test

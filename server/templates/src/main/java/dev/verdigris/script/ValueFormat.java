@@ -72,25 +72,24 @@ final class ValueFormat {
   private static String quoted(String text, char quote) {
     var quoted = new StringBuilder().append(quote);
     text.codePoints()
-        .forEach(
-            c -> {
-              switch (c) {
-                case '\n' -> quoted.append("\\n");
-                case '\r' -> quoted.append("\\r");
-                case '\t' -> quoted.append("\\t");
-                case '\0' -> quoted.append("\\0");
-                case '\\' -> quoted.append("\\\\");
-                default -> {
-                  if (c == quote) {
-                    quoted.append('\\').append(quote);
-                  } else if (Character.isISOControl(c)) {
-                    quoted.append("\\u{").append(Integer.toHexString(c)).append('}');
-                  } else {
-                    quoted.appendCodePoint(c);
-                  }
-                }
+        .forEach(c -> {
+          switch (c) {
+            case '\n' -> quoted.append("\\n");
+            case '\r' -> quoted.append("\\r");
+            case '\t' -> quoted.append("\\t");
+            case '\0' -> quoted.append("\\0");
+            case '\\' -> quoted.append("\\\\");
+            default -> {
+              if (c == quote) {
+                quoted.append('\\').append(quote);
+              } else if (Character.isISOControl(c)) {
+                quoted.append("\\u{").append(Integer.toHexString(c)).append('}');
+              } else {
+                quoted.appendCodePoint(c);
               }
-            });
+            }
+          }
+        });
     return quoted.append(quote).toString();
   }
 

@@ -29,17 +29,16 @@ final class NamedParameters {
     String numbered =
         TOKEN
             .matcher(sql)
-            .replaceAll(
-                token -> {
-                  String name = token.group(1);
-                  if (name == null) {
-                    return Matcher.quoteReplacement(token.group());
-                  }
-                  if (!names.contains(name)) {
-                    names.add(name);
-                  }
-                  return "?" + (names.indexOf(name) + 1);
-                });
+            .replaceAll(token -> {
+              String name = token.group(1);
+              if (name == null) {
+                return Matcher.quoteReplacement(token.group());
+              }
+              if (!names.contains(name)) {
+                names.add(name);
+              }
+              return "?" + (names.indexOf(name) + 1);
+            });
     List<@Nullable Object> parameters = new ArrayList<>();
     for (String name : names) {
       parameters.add(values.containsKey(name) ? values.get(name) : values.get(name.substring(1)));

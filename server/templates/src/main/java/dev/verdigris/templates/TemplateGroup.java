@@ -38,10 +38,9 @@ public final class TemplateGroup implements AutoCloseable {
       LongSupplier clock) {
     this.members =
         initial.stream()
-            .map(
-                each ->
-                    new LiveTemplate(
-                        each, nodes.apply(each.template()), listener, changeSignal::release))
+            .map(each ->
+                new LiveTemplate(
+                    each, nodes.apply(each.template()), listener, changeSignal::release))
             .toList();
     this.commandInterval =
         initial.stream()

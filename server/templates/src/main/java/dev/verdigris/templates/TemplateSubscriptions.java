@@ -84,14 +84,13 @@ final class TemplateSubscriptions implements AutoCloseable {
   void keepOnly(Collection<Statement> retained) {
     queries
         .entrySet()
-        .removeIf(
-            query -> {
-              boolean isUnused = !retained.contains(query.getKey());
-              if (isUnused) {
-                query.getValue().close();
-              }
-              return isUnused;
-            });
+        .removeIf(query -> {
+          boolean isUnused = !retained.contains(query.getKey());
+          if (isUnused) {
+            query.getValue().close();
+          }
+          return isUnused;
+        });
   }
 
   int count() {

@@ -52,10 +52,9 @@ class ScriptFailureTest {
           <% loop { %>text<% } %> ==> more than 1000 characters were written
           """)
   void errorsReportPositionAndCause(String template, String message) {
-    assertThatThrownBy(
-            () ->
-                Script.parse(template.replace("\\n", "\n").replace("\\\\", "\\"))
-                    .run(_ -> null, SMALL, _ -> {}))
+    assertThatThrownBy(() ->
+            Script.parse(template.replace("\\n", "\n").replace("\\\\", "\\"))
+                .run(_ -> null, SMALL, _ -> {}))
         .isInstanceOf(ScriptException.class)
         .hasMessageContaining(message);
   }
@@ -80,10 +79,9 @@ class ScriptFailureTest {
 
   @Test
   void deeplyNestedValueFailsScriptWithoutCrashingProcess() {
-    assertThatThrownBy(
-            () ->
-                Script.parse("<% let a = []; loop { a = [a] } %>")
-                    .run(_ -> null, Limits.DEFAULT, _ -> {}))
+    assertThatThrownBy(() ->
+            Script.parse("<% let a = []; loop { a = [a] } %>")
+                .run(_ -> null, Limits.DEFAULT, _ -> {}))
         .isInstanceOf(ScriptException.class);
   }
 }

@@ -43,18 +43,17 @@ public final class InvariantChecker {
     incarnation = 0;
     lastCommit = Timestamp.ZERO;
     stored.forEach(this::updated);
-    versionVector.forEach(
-        (actor, actorVersions) ->
-            LazyAssert.check(
-                stored.getOrDefault(actor, ActorVersions.EMPTY).equals(actorVersions),
-                () ->
-                    node
-                        + " lost versions across a restart of actor "
-                        + actor
-                        + ": had "
-                        + actorVersions
-                        + ", has "
-                        + stored.get(actor)));
+    versionVector.forEach((actor, actorVersions) ->
+        LazyAssert.check(
+            stored.getOrDefault(actor, ActorVersions.EMPTY).equals(actorVersions),
+            () ->
+                node
+                    + " lost versions across a restart of actor "
+                    + actor
+                    + ": had "
+                    + actorVersions
+                    + ", has "
+                    + stored.get(actor)));
   }
 
   /// Records that the host lost data, so its version vector and GC horizon are allowed to shrink.

@@ -60,14 +60,13 @@ final class SyncCheck {
   private void checkAdvertised(SyncState state) {
     state
         .actors()
-        .forEach(
-            (actor, versions) -> {
-              ActorVersions own = stored.getOrDefault(actor, ActorVersions.EMPTY);
-              LazyAssert.check(
-                  own.equals(versions)
-                      || own.completeVersions().containsAll(versions.completeVersions()),
-                  () -> node + ": advertises " + versions + " of " + actor + ", but has " + own);
-            });
+        .forEach((actor, versions) -> {
+          ActorVersions own = stored.getOrDefault(actor, ActorVersions.EMPTY);
+          LazyAssert.check(
+              own.equals(versions)
+                  || own.completeVersions().containsAll(versions.completeVersions()),
+              () -> node + ": advertises " + versions + " of " + actor + ", but has " + own);
+        });
   }
 
   private void checkRequested(SyncId id, Need need) {

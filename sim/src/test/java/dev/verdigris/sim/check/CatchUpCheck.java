@@ -101,20 +101,19 @@ public final class CatchUpCheck {
           () -> node + ": claims to have caught up with " + peer + " without its state");
       versionsByPeer
           .getOrDefault(peer, Map.of())
-          .forEach(
-              (actor, versions) ->
-                  LazyAssert.check(
-                      own.getOrDefault(actor, ActorVersions.EMPTY)
-                          .completeVersions()
-                          .containsAll(versions),
-                      () ->
-                          node
-                              + ": claims to have caught up with "
-                              + peer
-                              + " but lacks some of "
-                              + versions
-                              + " of "
-                              + actor));
+          .forEach((actor, versions) ->
+              LazyAssert.check(
+                  own.getOrDefault(actor, ActorVersions.EMPTY)
+                      .completeVersions()
+                      .containsAll(versions),
+                  () ->
+                      node
+                          + ": claims to have caught up with "
+                          + peer
+                          + " but lacks some of "
+                          + versions
+                          + " of "
+                          + actor));
     }
     atStart.clear();
     peersBySession.clear();

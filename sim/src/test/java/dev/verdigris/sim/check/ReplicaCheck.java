@@ -57,27 +57,26 @@ public final class ReplicaCheck {
                   + row);
     }
     row.cells()
-        .forEach(
-            (column, cell) -> {
-              if (node.hasApplied(cell.origin())) {
-                LazyAssert.check(
-                    shown != null && sameValue(cell.value(), shown.get(column)),
-                    () ->
-                        node.node()
-                            + " has applied "
-                            + cell.origin()
-                            + " but shows "
-                            + key
-                            + " "
-                            + column
-                            + " as "
-                            + (shown == null ? "absent" : shown.get(column))
-                            + " instead of "
-                            + cell.value()
-                            + ": "
-                            + row);
-              }
-            });
+        .forEach((column, cell) -> {
+          if (node.hasApplied(cell.origin())) {
+            LazyAssert.check(
+                shown != null && sameValue(cell.value(), shown.get(column)),
+                () ->
+                    node.node()
+                        + " has applied "
+                        + cell.origin()
+                        + " but shows "
+                        + key
+                        + " "
+                        + column
+                        + " as "
+                        + (shown == null ? "absent" : shown.get(column))
+                        + " instead of "
+                        + cell.value()
+                        + ": "
+                        + row);
+          }
+        });
   }
 
   /// Checks the invariants that hold after convergence.
@@ -87,34 +86,32 @@ public final class ReplicaCheck {
     checkAlways(node, model);
     model
         .rows()
-        .forEach(
-            (key, row) -> {
-              @Nullable SortedMap<String, SqlValue> shown = node.rows().get(key);
-              LazyAssert.check(
-                  (shown != null) == row.isAlive(),
-                  () ->
-                      node.node()
-                          + " after convergence "
-                          + (shown == null ? "is missing " : "still shows ")
-                          + key
-                          + ": "
-                          + row);
-              row.cells()
-                  .forEach(
-                      (column, cell) ->
-                          LazyAssert.check(
-                              shown != null && sameValue(cell.value(), shown.get(column)),
-                              () ->
-                                  node.node()
-                                      + " after convergence shows "
-                                      + key
-                                      + " "
-                                      + column
-                                      + " as "
-                                      + (shown == null ? "absent" : shown.get(column))
-                                      + ": "
-                                      + row));
-            });
+        .forEach((key, row) -> {
+          @Nullable SortedMap<String, SqlValue> shown = node.rows().get(key);
+          LazyAssert.check(
+              (shown != null) == row.isAlive(),
+              () ->
+                  node.node()
+                      + " after convergence "
+                      + (shown == null ? "is missing " : "still shows ")
+                      + key
+                      + ": "
+                      + row);
+          row.cells()
+              .forEach((column, cell) ->
+                  LazyAssert.check(
+                      shown != null && sameValue(cell.value(), shown.get(column)),
+                      () ->
+                          node.node()
+                              + " after convergence shows "
+                              + key
+                              + " "
+                              + column
+                              + " as "
+                              + (shown == null ? "absent" : shown.get(column))
+                              + ": "
+                              + row));
+        });
   }
 
   private static boolean sameValue(SqlValue expected, @Nullable SqlValue shown) {

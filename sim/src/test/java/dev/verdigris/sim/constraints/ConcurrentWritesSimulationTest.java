@@ -55,9 +55,8 @@ class ConcurrentWritesSimulationTest {
     boolean conflictsWith(Write other, String child) {
       return other.deletedParents.contains(references.get(child))
           || other.values.entrySet().stream()
-              .anyMatch(
-                  rival ->
-                      !rival.getKey().equals(child) && rival.getValue().equals(values.get(child)));
+              .anyMatch(rival ->
+                  !rival.getKey().equals(child) && rival.getValue().equals(values.get(child)));
     }
   }
 

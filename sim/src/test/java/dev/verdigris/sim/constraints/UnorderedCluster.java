@@ -126,11 +126,10 @@ final class UnorderedCluster implements AutoCloseable {
       try {
         broadcast(
             replica
-                .transact(
-                    session -> {
-                      statements.forEach(session::execute);
-                      return true;
-                    })
+                .transact(session -> {
+                  statements.forEach(session::execute);
+                  return true;
+                })
                 .commit());
         return true;
       } catch (SqliteException e) {

@@ -151,29 +151,26 @@ record NodeTables(TableNode node, LongSupplier unixMillis) implements GatewayTab
     var writes = new ArrayList<Write>();
     changes
         .summaries()
-        .forEach(
-            (service, row) ->
-                writes.add(
-                    row.equals(Summary.ABSENT)
-                        ? Write.delete(Table.EXPORTS, node.name, service)
-                        : Write.put(
-                            Table.EXPORTS, node.name, service, row.instances(), row.options())));
+        .forEach((service, row) ->
+            writes.add(
+                row.equals(Summary.ABSENT)
+                    ? Write.delete(Table.EXPORTS, node.name, service)
+                    : Write.put(
+                        Table.EXPORTS, node.name, service, row.instances(), row.options())));
     changes
         .details()
-        .forEach(
-            (service, rows) ->
-                rows.forEach(
-                    (item, row) ->
-                        writes.add(
-                            row == null
-                                ? Write.delete(Table.DETAIL_EXPORTS, node.name, service, item)
-                                : Write.put(
-                                    Table.DETAIL_EXPORTS,
-                                    node.name,
-                                    service,
-                                    item,
-                                    row.value(),
-                                    row.health()))));
+        .forEach((service, rows) ->
+            rows.forEach((item, row) ->
+                writes.add(
+                    row == null
+                        ? Write.delete(Table.DETAIL_EXPORTS, node.name, service, item)
+                        : Write.put(
+                            Table.DETAIL_EXPORTS,
+                            node.name,
+                            service,
+                            item,
+                            row.value(),
+                            row.health()))));
     node.commit(writes);
   }
 }

@@ -235,9 +235,8 @@ final class RegionSimulation {
         catalog.edit(edit -> edit.removeService(node.name, id));
       } else {
         Service instance = Service.of(id, service, "", 80, "v" + random.nextInt(2));
-        catalog.edit(
-            edit ->
-                edit.putService(node.name, instance).putCheck(node.name, Check.of(id, id, status)));
+        catalog.edit(edit ->
+            edit.putService(node.name, instance).putCheck(node.name, Check.of(id, id, status)));
       }
     }
 

@@ -169,12 +169,11 @@ final class SimBridge implements Reconciler.Sides, Breaker.SharedRow {
   public String write(List<RowChange> changes) {
     target.node.commit(
         changes.stream()
-            .filter(
-                each ->
-                    target
-                        .node
-                        .get(target.table, target.widen(each.key()))
-                        .equals(target.widen(each.from())))
+            .filter(each ->
+                target
+                    .node
+                    .get(target.table, target.widen(each.key()))
+                    .equals(target.widen(each.from())))
             .map(each -> new Write(target.table, target.widen(each.key()), target.widen(each.to())))
             .toList());
     return "";

@@ -81,13 +81,12 @@ final class SimGateway {
   /// Returns whether each bridge's target has the rows of its source.
   boolean hasConverged() {
     return routes.stream()
-        .allMatch(
-            route ->
-                route
-                    .getFirst()
-                    .rows()
-                    .collect(Collectors.toSet())
-                    .equals(route.getLast().rows().collect(Collectors.toSet())));
+        .allMatch(route ->
+            route
+                .getFirst()
+                .rows()
+                .collect(Collectors.toSet())
+                .equals(route.getLast().rows().collect(Collectors.toSet())));
   }
 
   private void scheduleExport() {

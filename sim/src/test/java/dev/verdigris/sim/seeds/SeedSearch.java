@@ -121,10 +121,8 @@ final class SeedSearch {
   /// Prints the runs of each class, and the failures.
   void printSummary() {
     out.printf("%-36s%8s%9s%n", "test", "seeds", "seconds");
-    shares.forEach(
-        (type, share) ->
-            out.printf(
-                "%-36s%8d%9.1f%n", type.getSimpleName(), share.runs, share.elapsedNanos / 1e9));
+    shares.forEach((type, share) ->
+        out.printf("%-36s%8d%9.1f%n", type.getSimpleName(), share.runs, share.elapsedNanos / 1e9));
     long runs = shares.values().stream().mapToLong(share -> share.runs).sum();
     out.println((runs - failures.size()) + " passed, " + failures.size() + " failed");
     failures.forEach(failure -> out.println("replay: " + failure.replayCommand()));

@@ -90,12 +90,11 @@ final class Clients {
           if (isServed) {
             writes.onServed(node, latest);
             findContradiction(node, write -> latest.stream().anyMatch(each -> each.covers(write)))
-                .ifPresent(
-                    reason -> {
-                      throw new Violation(
-                          Violation.Rule.WRITES_SURVIVE,
-                          "%s serves the tokens of %s, but %s".formatted(node, latest, reason));
-                    });
+                .ifPresent(reason -> {
+                  throw new Violation(
+                      Violation.Rule.WRITES_SURVIVE,
+                      "%s serves the tokens of %s, but %s".formatted(node, latest, reason));
+                });
           }
           onEnd.accept(isServed);
         });

@@ -275,11 +275,10 @@ final class MigratedApplication {
   /// Returns whether a rebuild may have replaced the table on one host, and run in place on another.
   private boolean hasSplitTable() {
     return history.stream()
-        .anyMatch(
-            each ->
-                each.isRebuild()
-                    && each.number() <= Math.max(lastReplacement, pastMigrations)
-                    && runs.getOrDefault(each.number(), List.of()).size() > 1);
+        .anyMatch(each ->
+            each.isRebuild()
+                && each.number() <= Math.max(lastReplacement, pastMigrations)
+                && runs.getOrDefault(each.number(), List.of()).size() > 1);
   }
 
   private static int appliedOn(Endpoint node) {

@@ -195,16 +195,15 @@ final class Operator {
     backup
         .rows()
         .byKey()
-        .forEach(
-            (key, values) -> {
-              if (result.response().error() == null
-                  && !Objects.equals(values.get("name"), now.row(key).get("name"))) {
-                throw new Violation(
-                    Violation.Rule.WRITES_SURVIVE,
-                    "%s has recovered the row %s as %s instead of %s"
-                        .formatted(node, key, now.row(key), values));
-              }
-            });
+        .forEach((key, values) -> {
+          if (result.response().error() == null
+              && !Objects.equals(values.get("name"), now.row(key).get("name"))) {
+            throw new Violation(
+                Violation.Rule.WRITES_SURVIVE,
+                "%s has recovered the row %s as %s instead of %s"
+                    .formatted(node, key, now.row(key), values));
+          }
+        });
   }
 
   /// Rolls a host back to an image of its disk, or adds a clone.

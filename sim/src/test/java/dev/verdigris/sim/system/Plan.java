@@ -57,11 +57,10 @@ record Plan(long seed, int hosts, Set<Feature> features, List<Step> steps) {
     List<Action> choices =
         Stream.of(Action.values())
             .filter(action -> action.isEnabledBy(features))
-            .flatMap(
-                action ->
-                    Collections.nCopies(
-                        action.weight * (action.feature == focus ? FOCUS_FACTOR : 1), action)
-                        .stream())
+            .flatMap(action ->
+                Collections.nCopies(
+                    action.weight * (action.feature == focus ? FOCUS_FACTOR : 1), action)
+                    .stream())
             .toList();
     List<Action> interruptions =
         Stream.of(Action.DESTROY, Action.DESTROY, Action.CRASH, Action.LOSE_POWER)

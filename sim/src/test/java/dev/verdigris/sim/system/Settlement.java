@@ -70,9 +70,8 @@ final class Settlement {
     waits.beginForTokens(
         clients.writes.withTokens().stream()
             .filter(Write::mustSurvive)
-            .filter(
-                write ->
-                    !cluster.health().mayAwaitDestroyedCopy(Objects.requireNonNull(write.token)))
+            .filter(write ->
+                !cluster.health().mayAwaitDestroyedCopy(Objects.requireNonNull(write.token)))
             .toList());
     return waits.finish();
   }

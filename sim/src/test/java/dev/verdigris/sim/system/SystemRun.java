@@ -318,12 +318,11 @@ final class SystemRun implements SystemCluster.Listener {
   private void alterRows(RandomGenerator random) {
     settleAndJudge(random);
     journal.add("rows are altered on a disk, and repaired");
-    clients.withAlteredRows(
-        () ->
-            cluster
-                .health()
-                .alterAndRepairRows(
-                    host -> onNode(host, routing::writeProbe), settlement::awaitSameVersions));
+    clients.withAlteredRows(() ->
+        cluster
+            .health()
+            .alterAndRepairRows(
+                host -> onNode(host, routing::writeProbe), settlement::awaitSameVersions));
   }
 
   private void reseed(RandomGenerator random) {
@@ -357,20 +356,18 @@ final class SystemRun implements SystemCluster.Listener {
     cluster
         .health()
         .findDifferentRows()
-        .ifPresent(
-            difference -> {
-              throw new Violation(Violation.Rule.SETTLES, difference);
-            });
+        .ifPresent(difference -> {
+          throw new Violation(Violation.Rule.SETTLES, difference);
+        });
     cluster.health().checkInvariants(Choices.anyOf(cluster.hosts(), random));
   }
 
   private void judge(Endpoint node) {
     clients
         .findContradiction(node, Write::mustSurvive)
-        .ifPresent(
-            reason -> {
-              throw new Violation(Violation.Rule.WRITES_SURVIVE, "on " + node + ", " + reason);
-            });
+        .ifPresent(reason -> {
+          throw new Violation(Violation.Rule.WRITES_SURVIVE, "on " + node + ", " + reason);
+        });
     adHoc.judge(node, cluster.nodes().getFirst());
     if (kv != null) {
       kv.judge(node);

@@ -148,13 +148,10 @@ final class TableHistory {
     List<CellWrite> present = writes.stream().filter(required).toList();
     return writes.stream()
         .filter(each -> reinsertions.getOrDefault(each.key, Set.of()).contains(each.write))
-        .anyMatch(
-            replacement ->
-                present.stream()
-                    .noneMatch(
-                        each ->
-                            each.write == replacement.write
-                                || each.replaced.get(replacement.write.id)));
+        .anyMatch(replacement ->
+            present.stream()
+                .noneMatch(each ->
+                    each.write == replacement.write || each.replaced.get(replacement.write.id)));
   }
 
   private @Nullable String contradiction(

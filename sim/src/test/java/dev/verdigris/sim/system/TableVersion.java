@@ -21,11 +21,9 @@ record TableVersion(String name, List<Column> columns, int creation) {
   String createAs(String tableName) {
     List<String> definitions =
         columns.stream()
-            .map(
-                column ->
-                    "%s %s%s DEFAULT %s"
-                        .formatted(
-                            column.name, column.type, column.constraints, column.defaultValue))
+            .map(column ->
+                "%s %s%s DEFAULT %s"
+                    .formatted(column.name, column.type, column.constraints, column.defaultValue))
             .toList();
     return "CREATE TABLE %s (id INTEGER PRIMARY KEY NOT NULL, %s)"
         .formatted(tableName, String.join(", ", definitions));

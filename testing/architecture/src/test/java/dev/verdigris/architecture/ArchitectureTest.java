@@ -79,10 +79,8 @@ class ArchitectureTest {
     assertThat(texts).contains("README.md", "cli/pom.xml");
     assertNoViolations(
         texts.parallelStream()
-            .flatMap(
-                file ->
-                    WordingRules.check(file, Repository.read(repository.root().resolve(file)))
-                        .stream())
+            .flatMap(file ->
+                WordingRules.check(file, Repository.read(repository.root().resolve(file))).stream())
             .toList());
   }
 

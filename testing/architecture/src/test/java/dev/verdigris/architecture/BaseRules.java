@@ -14,13 +14,12 @@ final class BaseRules {
     return classes.stream()
         .filter(type -> type.module().equals(MODULE) && isPublicTopLevel(type))
         .filter(type -> countModulesUsing(type, classes) < 2)
-        .map(
-            type ->
-                new Finding(
-                    type.file(),
-                    1,
-                    "fewer than two other modules use this class; move it to its user, or make it"
-                        + " package-private."))
+        .map(type ->
+            new Finding(
+                type.file(),
+                1,
+                "fewer than two other modules use this class; move it to its user, or make it"
+                    + " package-private."))
         .toList();
   }
 

@@ -157,33 +157,30 @@ final class ClassRules {
       if (rule.applies().test(bytecode)) {
         bytecode.classes().stream()
             .filter(rule.banned().asMatchPredicate())
-            .forEach(
-                name ->
-                    findings.add(
-                        new Finding(
-                            bytecode.file(),
-                            bytecode.lineOf(
-                                member ->
-                                    member.owner().equals(name)
-                                        || member.descriptor().contains("L" + name + ";")),
-                            name.replace('/', '.') + ": " + rule.advice())));
+            .forEach(name ->
+                findings.add(
+                    new Finding(
+                        bytecode.file(),
+                        bytecode.lineOf(member ->
+                            member.owner().equals(name)
+                                || member.descriptor().contains("L" + name + ";")),
+                        name.replace('/', '.') + ": " + rule.advice())));
       }
     }
     for (var rule : MEMBER_RULES) {
       if (rule.applies().test(bytecode)) {
         bytecode.members().stream()
             .filter(member -> rule.banned().asMatchPredicate().test(signature(member)))
-            .forEach(
-                member ->
-                    findings.add(
-                        new Finding(
-                            bytecode.file(),
-                            bytecode.lineOf(member::equals),
-                            member.owner().replace('/', '.')
-                                + "."
-                                + member.name()
-                                + ": "
-                                + rule.advice())));
+            .forEach(member ->
+                findings.add(
+                    new Finding(
+                        bytecode.file(),
+                        bytecode.lineOf(member::equals),
+                        member.owner().replace('/', '.')
+                            + "."
+                            + member.name()
+                            + ": "
+                            + rule.advice())));
       }
     }
     return findings;

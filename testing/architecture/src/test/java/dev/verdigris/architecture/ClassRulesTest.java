@@ -170,13 +170,12 @@ class ClassRulesTest {
                         code -> {
                           code.lineNumber(7);
                           type.parameterList()
-                              .forEach(
-                                  parameter -> {
-                                    switch (parameter.descriptorString()) {
-                                      case "J" -> code.lconst_0();
-                                      default -> code.aconst_null();
-                                    }
-                                  });
+                              .forEach(parameter -> {
+                                switch (parameter.descriptorString()) {
+                                  case "J" -> code.lconst_0();
+                                  default -> code.aconst_null();
+                                }
+                              });
                           code.invokestatic(ClassDesc.ofInternalName(owner), name, type);
                           code.return_();
                         })));

@@ -17,13 +17,12 @@ final class FileNameRules {
   static List<Finding> check(List<String> files) {
     return files.stream()
         .filter(file -> INVALID_ON_WINDOWS.matcher(file.toLowerCase(Locale.ROOT)).matches())
-        .map(
-            file ->
-                new Finding(
-                    file,
-                    1,
-                    "Windows does not allow this file name; if a test created the file, fix the"
-                        + " test."))
+        .map(file ->
+            new Finding(
+                file,
+                1,
+                "Windows does not allow this file name; if a test created the file, fix the"
+                    + " test."))
         .toList();
   }
 }

@@ -29,26 +29,24 @@ final class PackageDependencies {
       listed.put(edge, i + 1);
     }
     Map<String, Bytecode> used = used(classes);
-    used.forEach(
-        (edge, bytecode) -> {
-          if (!listed.containsKey(edge)) {
-            findings.add(
-                new Finding(
-                    bytecode.file(),
-                    lineOf(bytecode, edge),
-                    "new dependency "
-                        + edge
-                        + ": avoid it, or justify it in review and add it to "
-                        + LIST
-                        + "."));
-          }
-        });
-    listed.forEach(
-        (edge, line) -> {
-          if (!used.containsKey(edge)) {
-            findings.add(new Finding(LIST, line, edge + ": nothing uses it; remove it."));
-          }
-        });
+    used.forEach((edge, bytecode) -> {
+      if (!listed.containsKey(edge)) {
+        findings.add(
+            new Finding(
+                bytecode.file(),
+                lineOf(bytecode, edge),
+                "new dependency "
+                    + edge
+                    + ": avoid it, or justify it in review and add it to "
+                    + LIST
+                    + "."));
+      }
+    });
+    listed.forEach((edge, line) -> {
+      if (!used.containsKey(edge)) {
+        findings.add(new Finding(LIST, line, edge + ": nothing uses it; remove it."));
+      }
+    });
     return findings;
   }
 
@@ -71,8 +69,7 @@ final class PackageDependencies {
   private static int lineOf(Bytecode bytecode, String edge) {
     String to = edge.substring(edge.indexOf("> ") + 2).replace('.', '/');
     String directory = "dev/verdigris/" + to + "/";
-    return bytecode.lineOf(
-        member ->
-            member.owner().startsWith(directory) || member.descriptor().contains("L" + directory));
+    return bytecode.lineOf(member ->
+        member.owner().startsWith(directory) || member.descriptor().contains("L" + directory));
   }
 }

@@ -27,13 +27,12 @@ final class PackageRules {
     sources.stream()
         .filter(source -> source.file().endsWith("/package-info.java"))
         .forEach(source -> undocumentedPackages.remove(directory(source)));
-    undocumentedPackages.forEach(
-        (directory, source) ->
-            findings.add(
-                new Finding(
-                    source.file(),
-                    1,
-                    "add " + directory + "/package-info.java that documents the package.")));
+    undocumentedPackages.forEach((directory, source) ->
+        findings.add(
+            new Finding(
+                source.file(),
+                1,
+                "add " + directory + "/package-info.java that documents the package.")));
     return findings;
   }
 

@@ -18,15 +18,12 @@ final class ReleasedApi {
       if (type.model().flags().has(AccessFlag.PUBLIC)) {
         type.model().methods().stream()
             .filter(method -> method.flags().has(AccessFlag.PUBLIC))
-            .forEach(
-                method ->
-                    present.add(
-                        type.name() + " " + method.methodName() + " " + method.methodType()));
+            .forEach(method ->
+                present.add(type.name() + " " + method.methodName() + " " + method.methodType()));
         type.model().fields().stream()
             .filter(field -> field.flags().has(AccessFlag.PUBLIC))
-            .forEach(
-                field ->
-                    present.add(type.name() + " " + field.fieldName() + " " + field.fieldType()));
+            .forEach(field ->
+                present.add(type.name() + " " + field.fieldName() + " " + field.fieldType()));
       }
     }
     var findings = new ArrayList<Finding>();

@@ -29,11 +29,8 @@ final class SqlTarget extends TextTarget {
         CREATE TABLE kv (k PRIMARY KEY, v, n) WITHOUT ROWID
         """);
     // Many pragmas take effect when they are compiled.
-    sqlite.authorizer(
-        (action, _, _, _, _) ->
-            action == Authorizer.Action.PRAGMA
-                ? Authorizer.Verdict.IGNORE
-                : Authorizer.Verdict.ALLOW);
+    sqlite.authorizer((action, _, _, _, _) ->
+        action == Authorizer.Action.PRAGMA ? Authorizer.Verdict.IGNORE : Authorizer.Verdict.ALLOW);
   }
 
   @Override

@@ -60,9 +60,8 @@ final class Etcd implements Product {
     if (found.isEmpty()) {
       found = ProgramInstaller.byConda(sandbox, "etcd").map(directory -> directory.resolve("etcd"));
     }
-    return found.orElseThrow(
-        () ->
-            new NotInstalledException(
-                "install etcd (apt install etcd-server) or" + " Go, and add it to PATH"));
+    return found.orElseThrow(() ->
+        new NotInstalledException(
+            "install etcd (apt install etcd-server) or" + " Go, and add it to PATH"));
   }
 }

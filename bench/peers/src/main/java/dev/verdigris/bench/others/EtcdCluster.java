@@ -115,14 +115,13 @@ final class EtcdCluster implements Deployment {
             () -> {
               nodes.forEach(node -> node.process().requireRunning());
               byLeader.clear();
-              nodes.forEach(
-                  node -> {
-                    if (isLeader(node)) {
-                      byLeader.addFirst(node);
-                    } else {
-                      byLeader.addLast(node);
-                    }
-                  });
+              nodes.forEach(node -> {
+                if (isLeader(node)) {
+                  byLeader.addFirst(node);
+                } else {
+                  byLeader.addLast(node);
+                }
+              });
               return isLeader(byLeader.getFirst());
             },
             PAUSE,
@@ -236,12 +235,10 @@ final class EtcdCluster implements Deployment {
                   }
                   response
                       .getEvents()
-                      .forEach(
-                          event -> {
-                            String key =
-                                event.getKeyValue().getKey().toString(StandardCharsets.UTF_8);
-                            onRow.accept(Integer.parseInt(key.substring(key.indexOf('/') + 1)));
-                          });
+                      .forEach(event -> {
+                        String key = event.getKeyValue().getKey().toString(StandardCharsets.UTF_8);
+                        onRow.accept(Integer.parseInt(key.substring(key.indexOf('/') + 1)));
+                      });
                 });
     if (!started.await(RESPONSE_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
       throw nodes.get(1).process().failed("did not confirm the watch");

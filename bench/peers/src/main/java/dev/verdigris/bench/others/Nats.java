@@ -79,9 +79,8 @@ final class Nats implements Product {
     if (found.isEmpty()) {
       found = ProgramInstaller.byGo(sandbox, "nats-server", MODULE, VERSION);
     }
-    return found.orElseThrow(
-        () ->
-            new NotInstalledException(
-                "install nats-server (apt install" + " nats-server) or Go, and add it to PATH"));
+    return found.orElseThrow(() ->
+        new NotInstalledException(
+            "install nats-server (apt install" + " nats-server) or Go, and add it to PATH"));
   }
 }

@@ -43,12 +43,11 @@ final class CheckConstraintCheck {
   /// @param exempt the rows that show a placeholder
   private void check(ReplicatedTable table, Set<PackedKey> listed, Set<PackedKey> exempt) {
     var rows = new CheckedRows(sql, table);
-    rows.forEachSuspect(
-        key -> {
-          if (!listed.contains(key) && !exempt.contains(key) && !rows.violations(key).isEmpty()) {
-            add(table, key, "the row violates a CHECK constraint but is not listed as a conflict");
-          }
-        });
+    rows.forEachSuspect(key -> {
+      if (!listed.contains(key) && !exempt.contains(key) && !rows.violations(key).isEmpty()) {
+        add(table, key, "the row violates a CHECK constraint but is not listed as a conflict");
+      }
+    });
     for (PackedKey key : listed) {
       if (rows.violations(key).isEmpty()) {
         add(table, key, "the row is listed as a conflict but violates no CHECK constraint");

@@ -31,20 +31,18 @@ final class ReferenceCheck {
     read("reference", listed::add);
     var unlisted = new HashSet<RowKey>();
     new References(sql, tables)
-        .forEachOrphan(
-            row -> {
-              if (!listed.contains(row)) {
-                unlisted.add(row);
-              }
-            });
+        .forEachOrphan(row -> {
+          if (!listed.contains(row)) {
+            unlisted.add(row);
+          }
+        });
     read("unique", unlisted::remove); // its foreign key may hold a placeholder
-    unlisted.forEach(
-        row ->
-            findings.addForRow(
-                Finding.Part.ROW,
-                row.table(),
-                Keys.values(row.key()),
-                "the row references a missing parent but is not listed as a conflict"));
+    unlisted.forEach(row ->
+        findings.addForRow(
+            Finding.Part.ROW,
+            row.table(),
+            Keys.values(row.key()),
+            "the row references a missing parent but is not listed as a conflict"));
   }
 
   private void read(String kind, Consumer<RowKey> rows) {

@@ -78,14 +78,11 @@ final class UniqueCheck {
     listed.reset();
     withPlaceholder.stream()
         .sorted()
-        .forEach(
-            key ->
-                findings.addForRow(
-                    Finding.Part.ROW,
-                    table.name(),
-                    Keys.values(key),
-                    "the row has a placeholder in "
-                        + columns
-                        + " but is not listed as a conflict"));
+        .forEach(key ->
+            findings.addForRow(
+                Finding.Part.ROW,
+                table.name(),
+                Keys.values(key),
+                "the row has a placeholder in " + columns + " but is not listed as a conflict"));
   }
 }

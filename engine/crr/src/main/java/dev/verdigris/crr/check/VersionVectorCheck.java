@@ -164,32 +164,30 @@ final class VersionVectorCheck {
 
   /// Runs the checks that need all four tables.
   private void crossCheck(long site, SiteVersions versions) {
-    versions.buffered.forEach(
-        (version, chunks) -> {
-          if (version < 1 || version > versions.head) {
-            report(
-                site,
-                version,
-                "the version has buffered chunks, but the latest known version is "
-                    + versions.head);
-          }
-          if (versions.gaps.contains(Math.max(version, 0))) {
-            report(site, version, "the version has buffered chunks but is in a gap");
-          }
-          if (versions.parked.contains(version) && !chunks.isComplete()) {
-            report(
-                site,
-                version,
-                "the version is parked, but only the sequence numbers "
-                    + chunks.received
-                    + " of 0.."
-                    + chunks.last
-                    + " are buffered");
-          }
-          if (!versions.parked.contains(version) && chunks.isComplete()) {
-            report(site, version, "the version is fully buffered but neither merged nor parked");
-          }
-        });
+    versions.buffered.forEach((version, chunks) -> {
+      if (version < 1 || version > versions.head) {
+        report(
+            site,
+            version,
+            "the version has buffered chunks, but the latest known version is " + versions.head);
+      }
+      if (versions.gaps.contains(Math.max(version, 0))) {
+        report(site, version, "the version has buffered chunks but is in a gap");
+      }
+      if (versions.parked.contains(version) && !chunks.isComplete()) {
+        report(
+            site,
+            version,
+            "the version is parked, but only the sequence numbers "
+                + chunks.received
+                + " of 0.."
+                + chunks.last
+                + " are buffered");
+      }
+      if (!versions.parked.contains(version) && chunks.isComplete()) {
+        report(site, version, "the version is fully buffered but neither merged nor parked");
+      }
+    });
     for (long version : versions.parked) {
       if (!versions.buffered.containsKey(version)) {
         report(site, version, "the version is parked but has no buffered chunks");

@@ -80,19 +80,18 @@ public final class CheckViolations implements MergedConstraint {
             .add(violation);
       }
     }
-    byColumns.forEach(
-        (columns, violations) -> {
-          Violation first = violations.getFirst();
-          String labels =
-              violations.stream()
-                  .map(violation -> violation.check().label())
-                  .collect(Collectors.joining("; "));
-          DatabaseFormat.Feature.EXTENDED_METADATA.markUsed(sql);
-          conflicts.put(
-              Conflict.withinRow(Kind.CHECK, row, columns, labels),
-              first.values(),
-              WriteTimes.latest(sql, table, key, first.check().columns()));
-        });
+    byColumns.forEach((columns, violations) -> {
+      Violation first = violations.getFirst();
+      String labels =
+          violations.stream()
+              .map(violation -> violation.check().label())
+              .collect(Collectors.joining("; "));
+      DatabaseFormat.Feature.EXTENDED_METADATA.markUsed(sql);
+      conflicts.put(
+          Conflict.withinRow(Kind.CHECK, row, columns, labels),
+          first.values(),
+          WriteTimes.latest(sql, table, key, first.check().columns()));
+    });
   }
 
   private CheckedRows rows(ReplicatedTable table) {

@@ -215,15 +215,14 @@ public final class ExpressionFailures implements MergedConstraint {
     var changed = new ArrayList<>(examined);
     Map<String, List<PackedKey>> examinedByTable = keysByTable(examined);
     keysByTable(touched)
-        .forEach(
-            (table, keys) -> {
-              List<PackedKey> ofTable = examinedByTable.getOrDefault(table, List.of());
-              if (tables.find(table) != null) {
-                changed.addAll(resolve(table, keys, ofTable));
-              } else {
-                ofTable.forEach(key -> unlist(new RowKey(table, key)));
-              }
-            });
+        .forEach((table, keys) -> {
+          List<PackedKey> ofTable = examinedByTable.getOrDefault(table, List.of());
+          if (tables.find(table) != null) {
+            changed.addAll(resolve(table, keys, ofTable));
+          } else {
+            ofTable.forEach(key -> unlist(new RowKey(table, key)));
+          }
+        });
     return changed;
   }
 

@@ -123,11 +123,9 @@ final class HiddenContenders {
         .filter(row -> !decision.visible().containsKey(row.key()))
         .flatMap(row -> row.claims().entrySet().stream())
         .filter(claim -> claim.getKey().unique().hasOnePlaceholder())
-        .anyMatch(
-            claim ->
-                rows.uniques().size() > 1
-                    || rows.findPlaceholderOwner(claim.getKey().unique(), claim.getValue(), 0)
-                        != null);
+        .anyMatch(claim ->
+            rows.uniques().size() > 1
+                || rows.findPlaceholderOwner(claim.getKey().unique(), claim.getValue(), 0) != null);
   }
 
   /// Returns whether a hidden row shares a unique value with another row.
@@ -171,14 +169,13 @@ final class HiddenContenders {
     }
     UniqueRows rows = rows(table);
     return touched.stream()
-        .filter(
-            key -> {
-              if (index.contains(key)) {
-                return true;
-              }
-              Contender row = rows.contender(key);
-              return row != null && index.competesWith(row);
-            })
+        .filter(key -> {
+          if (index.contains(key)) {
+            return true;
+          }
+          Contender row = rows.contender(key);
+          return row != null && index.competesWith(row);
+        })
         .toList();
   }
 
@@ -202,14 +199,13 @@ final class HiddenContenders {
       if (row != null) {
         found.add(row);
         row.claims()
-            .forEach(
-                (entry, claim) -> {
-                  pending.addAll(index.takeRows(entry));
-                  PackedKey owner = rows.findOwner(entry.unique(), claim.values());
-                  if (owner != null) {
-                    pending.add(owner);
-                  }
-                });
+            .forEach((entry, claim) -> {
+              pending.addAll(index.takeRows(entry));
+              PackedKey owner = rows.findOwner(entry.unique(), claim.values());
+              if (owner != null) {
+                pending.add(owner);
+              }
+            });
       }
     }
     Collections.sort(found);
@@ -223,19 +219,17 @@ final class HiddenContenders {
     var result = new ArrayList<Visibility.Decision>();
     BiPredicate<PackedKey, List<UniqueKey>> canStore =
         (key, lost) ->
-            rolledBack(
-                () -> {
-                  placement.reinsert(key, lost);
-                  return !isHidden(new RowKey(table, key));
-                });
+            rolledBack(() -> {
+              placement.reinsert(key, lost);
+              return !isHidden(new RowKey(table, key));
+            });
     Runnable trials =
         () ->
             result.add(
-                rolledBack(
-                    () -> {
-                      contenders.forEach(row -> placement.hide(row.key()));
-                      return Visibility.decide(contenders, rows(table), canStore);
-                    }));
+                rolledBack(() -> {
+                  contenders.forEach(row -> placement.hide(row.key()));
+                  return Visibility.decide(contenders, rows(table), canStore);
+                }));
     sql.withoutTriggers(() -> sql.withoutChecks(() -> sql.withoutForeignKeys(trials)));
     return result.getFirst();
   }
@@ -257,23 +251,22 @@ final class HiddenContenders {
     List<RowKey> all = contenders.stream().map(row -> new RowKey(table, row.key())).toList();
     List<RowKey> differing =
         all.stream().filter(row -> !shows(row, visible.get(row.key()))).toList();
-    sql.withoutForeignKeys(
-        () -> {
-          for (RowKey row : differing) {
-            conflicts.of(Kind.UNIQUE, row).forEach(conflicts::remove);
-            placement.hide(row.key());
+    sql.withoutForeignKeys(() -> {
+      for (RowKey row : differing) {
+        conflicts.of(Kind.UNIQUE, row).forEach(conflicts::remove);
+        placement.hide(row.key());
+      }
+      for (RowKey row : differing) {
+        List<UniqueKey> lost = visible.get(row.key());
+        if (lost != null) {
+          placement.reinsert(row.key(), lost);
+          if (!lost.isEmpty() && isHidden(row)) {
+            // A value that it has won is another row's placeholder, which is moved below.
+            placement.reinsert(row.key(), List.of());
           }
-          for (RowKey row : differing) {
-            List<UniqueKey> lost = visible.get(row.key());
-            if (lost != null) {
-              placement.reinsert(row.key(), lost);
-              if (!lost.isEmpty() && isHidden(row)) {
-                // A value that it has won is another row's placeholder, which is moved below.
-                placement.reinsert(row.key(), List.of());
-              }
-            }
-          }
-        });
+        }
+      }
+    });
     var changed = new ArrayList<>(differing);
     changed.addAll(uniqueness.afterMerge(all)); // lists each visible loser with its winner
     return changed;

@@ -33,10 +33,9 @@ public final class ReplacingWrites {
         if (unique.resolution() == Resolution.LATEST) {
           int column = table.columns().indexOf(unique.placeholderColumn());
           listed.stream()
-              .filter(
-                  each ->
-                      each.columns().equals(Conflicts.columns(unique.columns()))
-                          && !each.other().equals(each.row()))
+              .filter(each ->
+                  each.columns().equals(Conflicts.columns(unique.columns()))
+                      && !each.other().equals(each.row()))
               .map(each -> each.other().key())
               .distinct()
               .forEach(key -> visitor.visit(table, key, column));

@@ -110,11 +110,10 @@ public final class Uniqueness implements MergedConstraint {
         : rows.get().stream()
             .map(RowKey::table)
             .distinct()
-            .filter(
-                name -> {
-                  ReplicatedTable table = tables.find(name);
-                  return table != null && crowded().contains(table.id());
-                })
+            .filter(name -> {
+              ReplicatedTable table = tables.find(name);
+              return table != null && crowded().contains(table.id());
+            })
             .toList();
   }
 
@@ -210,17 +209,15 @@ public final class Uniqueness implements MergedConstraint {
       Collection<Conflict> affected, Supplier<List<RowKey>> written, List<String> reordered) {
     changed.clear();
     if (!affected.isEmpty() || !reordered.isEmpty()) {
-      sql.withoutForeignKeys(
-          () -> {
-            affected.forEach(this::resolve);
-            if (!affected.isEmpty()) {
-              resolveRekeyed(written.get());
-            }
-            Stream.concat(
-                    affected.stream().map(conflict -> conflict.row().table()), reordered.stream())
-                .distinct()
-                .forEach(this::orderPlaceholders);
-          });
+      sql.withoutForeignKeys(() -> {
+        affected.forEach(this::resolve);
+        if (!affected.isEmpty()) {
+          resolveRekeyed(written.get());
+        }
+        Stream.concat(affected.stream().map(conflict -> conflict.row().table()), reordered.stream())
+            .distinct()
+            .forEach(this::orderPlaceholders);
+      });
     }
     return List.copyOf(changed);
   }
@@ -236,12 +233,11 @@ public final class Uniqueness implements MergedConstraint {
         formerlyCrowded.add(id);
       }
       rows.uniques()
-          .forEach(
-              (columns, unique) -> {
-                if (unique.placeholdersMayCollide()) {
-                  orderPlaceholders(table, rows, unique, losers(table, rows, columns));
-                }
-              });
+          .forEach((columns, unique) -> {
+            if (unique.placeholdersMayCollide()) {
+              orderPlaceholders(table, rows, unique, losers(table, rows, columns));
+            }
+          });
     }
   }
 
@@ -305,15 +301,14 @@ public final class Uniqueness implements MergedConstraint {
       UniqueRows rows = Objects.requireNonNull(rows(table));
       var rejected = new LinkedHashMap<Conflict, Claim>();
       rows.uniques()
-          .forEach(
-              (columns, unique) -> {
-                for (Claim claim : losers(table, rows, columns).values()) {
-                  if (!rows.setPlaceholder(unique, claim, 0)) {
-                    var row = new RowKey(table, claim.row());
-                    rejected.put(new Conflict(Kind.UNIQUE, row, columns, row), claim);
-                  }
-                }
-              });
+          .forEach((columns, unique) -> {
+            for (Claim claim : losers(table, rows, columns).values()) {
+              if (!rows.setPlaceholder(unique, claim, 0)) {
+                var row = new RowKey(table, claim.row());
+                rejected.put(new Conflict(Kind.UNIQUE, row, columns, row), claim);
+              }
+            }
+          });
       resolve(table);
       rejected.forEach(this::leaveUndecided);
     }
@@ -331,10 +326,9 @@ public final class Uniqueness implements MergedConstraint {
     UniqueRows rows = rows(row.table());
     return rows != null
         && rows.uniques().values().stream()
-            .anyMatch(
-                unique ->
-                    columns.contains(unique.placeholderColumn())
-                        && rows.hasPlaceholder(unique, row.key()));
+            .anyMatch(unique ->
+                columns.contains(unique.placeholderColumn())
+                    && rows.hasPlaceholder(unique, row.key()));
   }
 
   /// Lists the rows that still show the placeholder of their previous key, and replaces it.

@@ -86,16 +86,15 @@ final class Visibility {
       Contender row = Objects.requireNonNull(rows.get(key));
       var own = new ArrayList<Optional<Entry>>();
       row.claims()
-          .forEach(
-              (entry, claim) -> {
-                if (entry.unique().placeholdersMayCollide() && !isWinner(row, entry)) {
-                  own.add(
-                      table
-                          .freePlaceholders(entry.unique(), claim)
-                          .filter(free -> claimsTo(free).isEmpty() && !assigned.contains(free))
-                          .findFirst());
-                }
-              });
+          .forEach((entry, claim) -> {
+            if (entry.unique().placeholdersMayCollide() && !isWinner(row, entry)) {
+              own.add(
+                  table
+                      .freePlaceholders(entry.unique(), claim)
+                      .filter(free -> claimsTo(free).isEmpty() && !assigned.contains(free))
+                      .findFirst());
+            }
+          });
       if (own.contains(Optional.<Entry>empty())) {
         unplaced.add(row);
       } else {
@@ -115,15 +114,14 @@ final class Visibility {
   /// @param newWinners receives the rows that win a value instead
   private void withdraw(Contender row, Collection<Contender> newWinners) {
     row.claims()
-        .forEach(
-            (entry, claim) -> {
-              boolean wasWinner = isWinner(row, entry);
-              SortedSet<Claim> remaining = claimsTo(entry);
-              remaining.remove(claim);
-              if (wasWinner && !remaining.isEmpty()) {
-                newWinners.add(Objects.requireNonNull(rows.get(remaining.first().row())));
-              }
-            });
+        .forEach((entry, claim) -> {
+          boolean wasWinner = isWinner(row, entry);
+          SortedSet<Claim> remaining = claimsTo(entry);
+          remaining.remove(claim);
+          if (wasWinner && !remaining.isEmpty()) {
+            newWinners.add(Objects.requireNonNull(rows.get(remaining.first().row())));
+          }
+        });
   }
 
   private boolean isWinner(Contender row, Entry entry) {

@@ -42,18 +42,17 @@ public final class MissedDeletionLog {
     Function<Stamp, Cause> causeOf =
         stamp -> isConcurrent.test(stamp) ? Cause.DELETE : Cause.COLLECTED;
     row.cells()
-        .forEach(
-            (identity, cell) -> {
-              String column =
-                  DiscardDetector.visibleName(
-                      table.columns().get(table.columnWithIdentity(identity)), identity);
-              log.add(
-                  causeOf.apply(cell.stamp()),
-                  key,
-                  column,
-                  side(cell.value(), cell.stamp()),
-                  DiscardLog.Side.UNKNOWN);
-            });
+        .forEach((identity, cell) -> {
+          String column =
+              DiscardDetector.visibleName(
+                  table.columns().get(table.columnWithIdentity(identity)), identity);
+          log.add(
+              causeOf.apply(cell.stamp()),
+              key,
+              column,
+              side(cell.value(), cell.stamp()),
+              DiscardLog.Side.UNKNOWN);
+        });
     if (row.cells().isEmpty()) {
       row.stamps().forEach(stamp -> addRow(causeOf.apply(stamp), key, stamp));
     }

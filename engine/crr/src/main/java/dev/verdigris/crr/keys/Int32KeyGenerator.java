@@ -259,12 +259,11 @@ final class Int32KeyGenerator {
     new TombstoneGcStateTable(sql)
         .load()
         .members()
-        .forEach(
-            (actor, absence) -> {
-              if (!absence.isExpired()) {
-                members.add(actor);
-              }
-            });
+        .forEach((actor, absence) -> {
+          if (!absence.isExpired()) {
+            members.add(actor);
+          }
+        });
     return members;
   }
 
@@ -308,12 +307,11 @@ final class Int32KeyGenerator {
 
   /// Persists the last generated keys, within the transaction that generated them.
   void store() {
-    dirtyTables.forEach(
-        table ->
-            sql.get("INSERT OR REPLACE INTO __vg_state VALUES (?1, ?2)")
-                .bindText(1, STATE_KEY_PREFIX + table)
-                .bindLong(2, Objects.requireNonNull(cursors.get(table)).last)
-                .run());
+    dirtyTables.forEach(table ->
+        sql.get("INSERT OR REPLACE INTO __vg_state VALUES (?1, ?2)")
+            .bindText(1, STATE_KEY_PREFIX + table)
+            .bindLong(2, Objects.requireNonNull(cursors.get(table)).last)
+            .run());
     dirtyTables.clear();
   }
 }

@@ -29,17 +29,16 @@ final class AwaitedVersions {
 
   /// @param versions none of the sets is empty
   void add(SortedMap<ActorId, RangeSet> versions) {
-    versions.forEach(
-        (actor, added) -> {
-          String bounds =
-              load(actor).plus(added).ranges().stream()
-                  .map(range -> range.first() + " " + range.last())
-                  .collect(Collectors.joining(" "));
-          sql.get("REPLACE INTO __vg_state VALUES (?1, ?2)")
-              .bindText(1, PREFIX + actor)
-              .bindText(2, bounds)
-              .run();
-        });
+    versions.forEach((actor, added) -> {
+      String bounds =
+          load(actor).plus(added).ranges().stream()
+              .map(range -> range.first() + " " + range.last())
+              .collect(Collectors.joining(" "));
+      sql.get("REPLACE INTO __vg_state VALUES (?1, ?2)")
+          .bindText(1, PREFIX + actor)
+          .bindText(2, bounds)
+          .run();
+    });
   }
 
   /// Removes actors up to the first one of which a version is still missing.

@@ -52,12 +52,11 @@ record EmptyTables(Set<Integer> ids, LogPruner.Position at) {
     }
     if (chunks.next() == null) {
       for (int id : unlisted) {
-        found.add(
-            (sql, tables) -> {
-              if (isEmpty(sql, tables.byId(id))) {
-                new ReplicationObjects(sql, tables).removeAbsent(tables.byId(id));
-              }
-            });
+        found.add((sql, tables) -> {
+          if (isEmpty(sql, tables.byId(id))) {
+            new ReplicationObjects(sql, tables).removeAbsent(tables.byId(id));
+          }
+        });
       }
     }
     return new Reaper.ScanResult(

@@ -23,17 +23,16 @@ public final class HorizonUpgrade {
     // The time of a cleared version is unknown. Too high a horizon only costs a comparison.
     new VersionVectorTables(sql, sites)
         .load()
-        .forEach(
-            (actor, versions) -> {
-              long last =
-                  sql.query(
-                          "SELECT version - 1 FROM __vg_log WHERE site = ?1 AND (ts >> 32) &"
-                              + " 0xffffffff >= ?2 ORDER BY version LIMIT 1",
-                          sites.ordinal(actor),
-                          watermark)
-                      .firstOr(versions.head().value(), row -> row.columnLong(0));
-              marks.raise(GcHorizon.EMPTY.with(actor, last));
-            });
+        .forEach((actor, versions) -> {
+          long last =
+              sql.query(
+                      "SELECT version - 1 FROM __vg_log WHERE site = ?1 AND (ts >> 32) &"
+                          + " 0xffffffff >= ?2 ORDER BY version LIMIT 1",
+                      sites.ordinal(actor),
+                      watermark)
+                  .firstOr(versions.head().value(), row -> row.columnLong(0));
+          marks.raise(GcHorizon.EMPTY.with(actor, last));
+        });
     state.store(state.load());
   }
 }

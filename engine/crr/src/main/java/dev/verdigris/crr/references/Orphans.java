@@ -162,9 +162,8 @@ public final class Orphans implements MergedConstraint {
 
   private void rememberParents(Reference reference, Map<PackedKey, PackedKey> released) {
     if (reference.onDelete() != Reference.Action.KEEP) {
-      released.forEach(
-          (declared, hidden) ->
-              formerParents.putLast(new RowKey(reference.parent().name(), declared), hidden));
+      released.forEach((declared, hidden) ->
+          formerParents.putLast(new RowKey(reference.parent().name(), declared), hidden));
       while (formerParents.size() > FORMER_PARENTS_MAX) {
         formerParents.pollFirstEntry();
       }

@@ -47,11 +47,10 @@ public final class DropMarks {
     return select(
             "SELECT %4$s FROM %1$s WHERE %2$s = ?1 AND %3$s = ?2", table.identity(), COLUMN_KIND)
         .stream()
-        .filter(
-            identity -> {
-              int column = table.columnWithIdentity(identity);
-              return column < 0 || !table.hasColumn(column);
-            })
+        .filter(identity -> {
+          int column = table.columnWithIdentity(identity);
+          return column < 0 || !table.hasColumn(column);
+        })
         .toList();
   }
 

@@ -95,9 +95,8 @@ public final class GcMarks {
   public GcHorizon horizon() {
     GcHorizon[] horizon = {GcHorizon.EMPTY};
     withPrefix(HORIZON)
-        .forEach(
-            row ->
-                horizon[0] = horizon[0].with(ActorId.parse(row.requireText(0)), row.columnLong(1)));
+        .forEach(row ->
+            horizon[0] = horizon[0].with(ActorId.parse(row.requireText(0)), row.columnLong(1)));
     return horizon[0];
   }
 

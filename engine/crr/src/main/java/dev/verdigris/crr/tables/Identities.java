@@ -99,13 +99,12 @@ public record Identities(NameMap tables, Map<String, NameMap> columnsByTable) {
         .run();
     names
         .entries()
-        .forEach(
-            (identity, name) ->
-                sql.get("INSERT INTO " + TABLE + " VALUES (?1, ?2, ?3, ?4)")
-                    .bindLong(1, isColumn ? 1 : 0)
-                    .bindText(2, table)
-                    .bindText(3, identity)
-                    .bindText(4, name)
-                    .run());
+        .forEach((identity, name) ->
+            sql.get("INSERT INTO " + TABLE + " VALUES (?1, ?2, ?3, ?4)")
+                .bindLong(1, isColumn ? 1 : 0)
+                .bindText(2, table)
+                .bindText(3, identity)
+                .bindText(4, name)
+                .run());
   }
 }

@@ -70,11 +70,10 @@ public final class InputPlaceholders {
       for (boolean prefersNull : List.of(true, false)) {
         candidates.add(
             inputs.stream()
-                .map(
-                    input ->
-                        isReplaced.test(input)
-                            ? placeholder(input.storage(), prefersNull)
-                            : input.value())
+                .map(input ->
+                    isReplaced.test(input)
+                        ? placeholder(input.storage(), prefersNull)
+                        : input.value())
                 .toList());
       }
     }

@@ -16,13 +16,12 @@ public final class NameMap {
 
   /// Creates a map from distinct local names, by identity.
   public NameMap(Map<String, String> namesByIdentity) {
-    namesByIdentity.forEach(
-        (identity, name) -> {
-          if (!identity.equals(name)) {
-            names.put(identity, name);
-            identities.put(name, identity);
-          }
-        });
+    namesByIdentity.forEach((identity, name) -> {
+      if (!identity.equals(name)) {
+        names.put(identity, name);
+        identities.put(name, identity);
+      }
+    });
   }
 
   public String nameOf(String identity) {

@@ -38,15 +38,14 @@ public final class RaiseGuards {
 
   private static String guarded(String text, CreateTrigger trigger) {
     var spans = new ArrayList<Span>();
-    trigger.walk(
-        node -> {
-          if (node instanceof Expression.Raise raise
-              && rejectsWrite(trigger, raise)
-              && !text.startsWith(GUARD, raise.span().start() - GUARD.length())) {
-            spans.add(raise.span());
-          }
-          return !(node instanceof Expression.Raise);
-        });
+    trigger.walk(node -> {
+      if (node instanceof Expression.Raise raise
+          && rejectsWrite(trigger, raise)
+          && !text.startsWith(GUARD, raise.span().start() - GUARD.length())) {
+        spans.add(raise.span());
+      }
+      return !(node instanceof Expression.Raise);
+    });
     spans.sort(Comparator.comparingInt(Span::start).reversed());
     var guarded = new StringBuilder(text);
     spans.forEach(span -> guarded.insert(span.end(), " END ").insert(span.start(), " " + GUARD));

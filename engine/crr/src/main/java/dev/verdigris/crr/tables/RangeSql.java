@@ -89,9 +89,8 @@ public final class RangeSql {
             .mapToObj(column -> ", " + tableSql.value(column))
             .collect(Collectors.joining())
         + table.altered().stream()
-            .mapToObj(
-                column ->
-                    table.isPresent() ? ", t." + quoted(table.columns().get(column)) : ", NULL")
+            .mapToObj(column ->
+                table.isPresent() ? ", t." + quoted(table.columns().get(column)) : ", NULL")
             .collect(Collectors.joining())
         + tableSql.fromClockAndRow();
   }

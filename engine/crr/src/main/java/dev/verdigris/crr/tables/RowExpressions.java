@@ -87,9 +87,8 @@ public record RowExpressions(List<Check> checks, List<String> inputs, boolean ca
             .map(ColumnDefinition::constraints)
             .filter(column -> column.stream().anyMatch(Constraint.Generated.class::isInstance))
             .flatMap(List::stream)
-            .anyMatch(
-                constraint ->
-                    constraint instanceof Constraint.NotNull notNull && notNull.conflict() != null);
+            .anyMatch(constraint ->
+                constraint instanceof Constraint.NotNull notNull && notNull.conflict() != null);
   }
 
   /// Returns whether a generated column of a table reads this column.
@@ -97,10 +96,9 @@ public record RowExpressions(List<Check> checks, List<String> inputs, boolean ca
     var create = (CreateTable) definitions(sql, table).getFirst();
     return create.columns().stream()
         .flatMap(definition -> definition.constraints().stream())
-        .anyMatch(
-            constraint ->
-                constraint instanceof Constraint.Generated generated
-                    && columnsIn(create, generated.value()).contains(column));
+        .anyMatch(constraint ->
+            constraint instanceof Constraint.Generated generated
+                && columnsIn(create, generated.value()).contains(column));
   }
 
   /// Returns the table's definition, followed by those of its indexes.
@@ -127,16 +125,15 @@ public record RowExpressions(List<Check> checks, List<String> inputs, boolean ca
 
   private static List<String> columnsIn(CreateTable table, Expression expression) {
     var columns = new LinkedHashSet<String>();
-    expression.walk(
-        node -> {
-          if (node instanceof Expression.Column reference) {
-            table.columns().stream()
-                .map(ColumnDefinition::name)
-                .filter(reference.name()::is)
-                .forEach(name -> columns.add(name.text()));
-          }
-          return true;
-        });
+    expression.walk(node -> {
+      if (node instanceof Expression.Column reference) {
+        table.columns().stream()
+            .map(ColumnDefinition::name)
+            .filter(reference.name()::is)
+            .forEach(name -> columns.add(name.text()));
+      }
+      return true;
+    });
     return List.copyOf(columns);
   }
 

@@ -33,16 +33,15 @@ public final class TombstoneGcStateTable {
     var text = new StringBuilder("0 0 0 0");
     state
         .members()
-        .forEach(
-            (actor, absence) ->
-                text.append('\n')
-                    .append(HexFormat.of().formatHex(actor.toBytes()))
-                    .append(' ')
-                    .append(HexFormat.of().formatHex(absence.address().ip()))
-                    .append(' ')
-                    .append(absence.address().port())
-                    .append(' ')
-                    .append(absence.duration().toSeconds()));
+        .forEach((actor, absence) ->
+            text.append('\n')
+                .append(HexFormat.of().formatHex(actor.toBytes()))
+                .append(' ')
+                .append(HexFormat.of().formatHex(absence.address().ip()))
+                .append(' ')
+                .append(absence.address().port())
+                .append(' ')
+                .append(absence.duration().toSeconds()));
     sql.get("INSERT OR REPLACE INTO __vg_state VALUES ('" + KEY + "', ?1)")
         .bindText(1, text.toString())
         .run();
@@ -62,12 +61,11 @@ public final class TombstoneGcStateTable {
     var text = new StringBuilder();
     removals
         .entries()
-        .forEach(
-            (actor, entry) ->
-                text.append(HexFormat.of().formatHex(actor.toBytes()))
-                    .append(' ')
-                    .append(entry.at())
-                    .append(entry.isRemoved() ? " 1\n" : " 0\n"));
+        .forEach((actor, entry) ->
+            text.append(HexFormat.of().formatHex(actor.toBytes()))
+                .append(' ')
+                .append(entry.at())
+                .append(entry.isRemoved() ? " 1\n" : " 0\n"));
     sql.get("INSERT OR REPLACE INTO __vg_state VALUES ('" + REMOVALS_KEY + "', ?1)")
         .bindText(1, text.toString())
         .run();

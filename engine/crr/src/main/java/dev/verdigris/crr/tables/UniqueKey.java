@@ -184,11 +184,10 @@ public record UniqueKey(
   private static String keyLabel(PackedKey row, SqlValue written) {
     String key =
         Keys.values(row).stream()
-            .map(
-                value ->
-                    value instanceof SqlValue.Text(var utf8)
-                        ? new String(utf8, StandardCharsets.UTF_8)
-                        : value.toString())
+            .map(value ->
+                value instanceof SqlValue.Text(var utf8)
+                    ? new String(utf8, StandardCharsets.UTF_8)
+                    : value.toString())
             .collect(Collectors.joining(", "));
     return key.length() <= KEY_LABEL_LENGTH_MAX && key.equals(Names.lowerAscii(key))
         ? key

@@ -55,9 +55,8 @@ public final class UniqueKeys {
     boolean isConditionalOn(String column) {
       var reads = new boolean[1];
       for (Expression condition : conditions) {
-        condition.walk(
-            node ->
-                !(reads[0] |= node instanceof Expression.Column name && name.name().is(column)));
+        condition.walk(node ->
+            !(reads[0] |= node instanceof Expression.Column name && name.name().is(column)));
       }
       return reads[0];
     }
@@ -103,24 +102,22 @@ public final class UniqueKeys {
     List<Index> essential =
         others.stream()
             .distinct()
-            .filter(
-                index ->
-                    primary.stream().noneMatch(index::implies)
-                        && others.stream().noneMatch(index::isRedundantWith))
+            .filter(index ->
+                primary.stream().noneMatch(index::implies)
+                    && others.stream().noneMatch(index::isRedundantWith))
             .sorted()
             .toList();
     Map<String, Column> columns = columns(sql, table);
     Map<List<String>, Resolution> resolutions = resolutions(sql, table);
     return essential.stream()
-        .map(
-            index ->
-                of(
-                    sql,
-                    table,
-                    index,
-                    essential,
-                    columns,
-                    resolutions.getOrDefault(index.columns, Resolution.LIST)))
+        .map(index ->
+            of(
+                sql,
+                table,
+                index,
+                essential,
+                columns,
+                resolutions.getOrDefault(index.columns, Resolution.LIST)))
         .toList();
   }
 
@@ -131,14 +128,13 @@ public final class UniqueKeys {
       List<Index> all,
       Map<String, Column> columns,
       Resolution resolution) {
-    columns.forEach(
-        (name, column) -> {
-          if (column.isGenerated && index.isConditionalOn(name)) {
-            throw new UnsupportedUniqueKeyException(
-                "a partial unique index of table '%s' depends on the generated column '%s'; use the columns that it is computed from instead"
-                    .formatted(table, name));
-          }
-        });
+    columns.forEach((name, column) -> {
+      if (column.isGenerated && index.isConditionalOn(name)) {
+        throw new UnsupportedUniqueKeyException(
+            "a partial unique index of table '%s' depends on the generated column '%s'; use the columns that it is computed from instead"
+                .formatted(table, name));
+      }
+    });
     String placeholderColumn = null;
     for (String name : index.columns) {
       Column column = Objects.requireNonNull(columns.get(name));
@@ -154,10 +150,8 @@ public final class UniqueKeys {
       }
       boolean isShared =
           all.stream()
-              .anyMatch(
-                  other ->
-                      other != index && other.columns.contains(name)
-                          || other.isConditionalOn(name));
+              .anyMatch(other ->
+                  other != index && other.columns.contains(name) || other.isConditionalOn(name));
       if (column.canHoldPlaceholder
           && !isShared
           && (placeholderColumn == null
@@ -214,11 +208,8 @@ public final class UniqueKeys {
           column != null
               ? List.of(column)
               : unique.columns().stream()
-                  .map(
-                      term ->
-                          term.expression() instanceof Expression.Column name
-                              ? name.name().text()
-                              : "")
+                  .map(term ->
+                      term.expression() instanceof Expression.Column name ? name.name().text() : "")
                   .toList();
       switch (unique.conflict()) {
         case IGNORE -> resolutions.put(columns, Resolution.FIRST);
@@ -295,9 +286,8 @@ public final class UniqueKeys {
       return null;
     }
     return columns(sql, table).entrySet().stream()
-        .filter(
-            column ->
-                argument.name().is(column.getKey()) && column.getValue().affinity == Affinity.TEXT)
+        .filter(column ->
+            argument.name().is(column.getKey()) && column.getValue().affinity == Affinity.TEXT)
         .map(Map.Entry::getKey)
         .findFirst()
         .orElse(null);

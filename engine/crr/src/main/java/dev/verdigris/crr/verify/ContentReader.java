@@ -55,26 +55,24 @@ public final class ContentReader {
 
   /// @throws IllegalArgumentException if the request does not only read
   public VerifyResponse read(VerifyRequest request) {
-    return inTransaction(
-        () ->
-            switch (request) {
-              case VerifyRequest.ListTables() ->
-                  new VerifyResponse.TableList(
-                      tables.all().stream().map(ContentReader::refOf).toList());
-              case VerifyRequest.Digest digest -> digest(digest);
-              case VerifyRequest.ListRows list -> listRows(list);
-              case VerifyRequest.Fetch fetch -> fetch(fetch);
-              case VerifyRequest.ListCollected() ->
-                  new VerifyResponse.Collected(
-                      sites.actor(Sites.OWN),
-                      new GcMarks(sql).knownLengths(),
-                      new GcMarks(sql).lamportTime());
-              case VerifyRequest.FindAbsent find ->
-                  new KeyReader(sql, tables, sites).findAbsent(find);
-              case VerifyRequest.Repair _, VerifyRequest.Recheck _ ->
-                  throw new IllegalArgumentException(
-                      "not a read request: " + request.getClass().getSimpleName());
-            });
+    return inTransaction(() ->
+        switch (request) {
+          case VerifyRequest.ListTables() ->
+              new VerifyResponse.TableList(
+                  tables.all().stream().map(ContentReader::refOf).toList());
+          case VerifyRequest.Digest digest -> digest(digest);
+          case VerifyRequest.ListRows list -> listRows(list);
+          case VerifyRequest.Fetch fetch -> fetch(fetch);
+          case VerifyRequest.ListCollected() ->
+              new VerifyResponse.Collected(
+                  sites.actor(Sites.OWN),
+                  new GcMarks(sql).knownLengths(),
+                  new GcMarks(sql).lamportTime());
+          case VerifyRequest.FindAbsent find -> new KeyReader(sql, tables, sites).findAbsent(find);
+          case VerifyRequest.Repair _, VerifyRequest.Recheck _ ->
+              throw new IllegalArgumentException(
+                  "not a read request: " + request.getClass().getSimpleName());
+        });
   }
 
   /// See [LocalRows#read].
@@ -86,18 +84,17 @@ public final class ContentReader {
 
   /// Returns the local names of the tables that the schema has.
   public SortedMap<TableRef, LocalNames> localNames() {
-    return inTransaction(
-        () -> {
-          var names = new TreeMap<TableRef, LocalNames>();
-          for (ReplicatedTable table : tables.present()) {
-            var columns = new HashMap<String, String>();
-            for (int column = 0; column < table.columns().size(); column++) {
-              columns.put(table.columnIdentity(column), table.columns().get(column));
-            }
-            names.put(refOf(table), new LocalNames(table.name(), columns));
-          }
-          return names;
-        });
+    return inTransaction(() -> {
+      var names = new TreeMap<TableRef, LocalNames>();
+      for (ReplicatedTable table : tables.present()) {
+        var columns = new HashMap<String, String>();
+        for (int column = 0; column < table.columns().size(); column++) {
+          columns.put(table.columnIdentity(column), table.columns().get(column));
+        }
+        names.put(refOf(table), new LocalNames(table.name(), columns));
+      }
+      return names;
+    });
   }
 
   private <T> T inTransaction(Supplier<T> work) {
@@ -179,13 +176,11 @@ public final class ContentReader {
     return marks
         .horizon()
         .entries()
-        .mapToLong(
-            entry -> {
-              RangeSet stored =
-                  versions.getOrDefault(entry.actor(), ActorVersions.EMPTY).completeVersions();
-              return RangeSet.of(1, entry.version()).minus(stored).count()
-                  * (entry.actor().low() | 1);
-            })
+        .mapToLong(entry -> {
+          RangeSet stored =
+              versions.getOrDefault(entry.actor(), ActorVersions.EMPTY).completeVersions();
+          return RangeSet.of(1, entry.version()).minus(stored).count() * (entry.actor().low() | 1);
+        })
         .sum();
   }
 
@@ -230,9 +225,8 @@ public final class ContentReader {
           sites.actor(parked.site()), (_, versions) -> versions.minus(version, version));
     }
     ContestedVersions.of(new EpochTable(sql, sites).load())
-        .forEach(
-            (actor, contested) ->
-                merged.computeIfPresent(actor, (_, versions) -> versions.minus(contested)));
+        .forEach((actor, contested) ->
+            merged.computeIfPresent(actor, (_, versions) -> versions.minus(contested)));
     return new MergedVersions(merged);
   }
 

@@ -59,12 +59,8 @@ final class LogPositions {
               stamp -> keysByVersion.computeIfAbsent(stamp, _ -> new HashSet<>()).add(row.key()));
     }
     var found = new HashMap<PackedKey, List<LogPosition>>();
-    keysByVersion.forEach(
-        (stamp, keys) ->
-            find(
-                stamp,
-                keys,
-                (key, at) -> found.computeIfAbsent(key, _ -> new ArrayList<>()).add(at)));
+    keysByVersion.forEach((stamp, keys) ->
+        find(stamp, keys, (key, at) -> found.computeIfAbsent(key, _ -> new ArrayList<>()).add(at)));
     return rows.stream()
         .map(row -> row.withPositions(found.getOrDefault(row.key(), List.of())))
         .toList();

@@ -168,19 +168,18 @@ public final class RowRepairs {
               new Change(
                   table.name(), row.key(), Change.ROW, SqlValue.NULL, length, length, Seq.ZERO));
     }
-    cells.forEach(
-        (column, cell) ->
-            versions
-                .computeIfAbsent(cell.stamp(), _ -> new ArrayList<>())
-                .add(
-                    new Change(
-                        table.name(),
-                        row.key(),
-                        column,
-                        cell.value(),
-                        cell.columnVersion(),
-                        length,
-                        Seq.ZERO)));
+    cells.forEach((column, cell) ->
+        versions
+            .computeIfAbsent(cell.stamp(), _ -> new ArrayList<>())
+            .add(
+                new Change(
+                    table.name(),
+                    row.key(),
+                    column,
+                    cell.value(),
+                    cell.columnVersion(),
+                    length,
+                    Seq.ZERO)));
     return versions;
   }
 

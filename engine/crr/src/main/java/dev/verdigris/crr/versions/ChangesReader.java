@@ -87,24 +87,23 @@ public final class ChangesReader {
   /// @return the start of the next page, or null if there is none
   public @Nullable Cursor readForBroadcast(
       DbVersion version, SortedMap<ActorId, ActorVersions> earlier, Cursor from, ChunkSink sink) {
-    return inTransaction(
-        () -> {
-          try (VersionLog.LogCursor logged = log.open(Sites.OWN, version.value(), from.seq())) {
-            if (logged == null) {
-              return null;
-            }
-            VersionLog.Header header = logged.header();
-            var later = new LaterWrites(sites, version.value(), from.seq(), earlier);
-            var builder =
-                new ChunkBuilder(
-                    sites.actor(Sites.OWN), version, header, new Seq(from.seq()), sink, later);
-            if (!collect(Sites.OWN, version.value(), logged, builder, header.last(), 0)) {
-              return new Cursor(version.value(), builder.next().value());
-            }
-            builder.finish(header.last());
-            return null;
-          }
-        });
+    return inTransaction(() -> {
+      try (VersionLog.LogCursor logged = log.open(Sites.OWN, version.value(), from.seq())) {
+        if (logged == null) {
+          return null;
+        }
+        VersionLog.Header header = logged.header();
+        var later = new LaterWrites(sites, version.value(), from.seq(), earlier);
+        var builder =
+            new ChunkBuilder(
+                sites.actor(Sites.OWN), version, header, new Seq(from.seq()), sink, later);
+        if (!collect(Sites.OWN, version.value(), logged, builder, header.last(), 0)) {
+          return new Cursor(version.value(), builder.next().value());
+        }
+        builder.finish(header.last());
+        return null;
+      }
+    });
   }
 
   private @Nullable Cursor inTransaction(Supplier<@Nullable Cursor> read) {
@@ -233,26 +232,25 @@ public final class ChangesReader {
     boolean[] complete = {true};
     var row = new ArrayList<VersionLog.Entry>(); // consecutive entries of one row
     LaterWrites later = builder.laterWrites();
-    logged.visit(
-        entry -> {
-          if (entry.seq().isAfter(last)) {
-            return false;
-          }
-          if (!row.isEmpty() && !row.getFirst().isOfSameRow(entry)) {
-            builder.add(changes(site, version, row, later));
-            boolean atSeqBoundary = entry.seq().isAfter(row.getLast().seq());
-            row.clear();
-            if (atSeqBoundary && bytes + builder.totalBytes() >= PAGE_BYTES) {
-              complete[0] = false;
-              return false;
-            }
-          }
-          if (later != null) {
-            later.addLogged(entry.seq());
-          }
-          row.add(entry);
-          return true;
-        });
+    logged.visit(entry -> {
+      if (entry.seq().isAfter(last)) {
+        return false;
+      }
+      if (!row.isEmpty() && !row.getFirst().isOfSameRow(entry)) {
+        builder.add(changes(site, version, row, later));
+        boolean atSeqBoundary = entry.seq().isAfter(row.getLast().seq());
+        row.clear();
+        if (atSeqBoundary && bytes + builder.totalBytes() >= PAGE_BYTES) {
+          complete[0] = false;
+          return false;
+        }
+      }
+      if (later != null) {
+        later.addLogged(entry.seq());
+      }
+      row.add(entry);
+      return true;
+    });
     if (!row.isEmpty()) {
       builder.add(changes(site, version, row, later));
     }

@@ -76,9 +76,8 @@ public final class EpochTable {
                         + " ?1 ORDER BY id",
                     self.toBytes(),
                     head)
-                .map(
-                    row ->
-                        new Epoch(self, row.columnLong(0), row.columnLong(1), row.columnLong(2)));
+                .map(row ->
+                    new Epoch(self, row.columnLong(0), row.columnLong(1), row.columnLong(2)));
     return head > 0 && epochs.isEmpty()
         ? List.of(new Epoch(self, Epoch.LEGACY_ID, 1, head))
         : epochs;

@@ -36,11 +36,10 @@ public final class LamportClock {
     sql.query(
             "SELECT ts, context FROM __vg_site CROSS JOIN __vg_log ON site = ordinal AND version ="
                 + " (SELECT max(version) FROM __vg_log WHERE site = ordinal)")
-        .forEach(
-            row ->
-                observe(
-                    CausalContext.lamportTimeOf(
-                        new Timestamp(row.columnLong(0)), ContextCodec.decode(row.columnBlob(1)))));
+        .forEach(row ->
+            observe(
+                CausalContext.lamportTimeOf(
+                    new Timestamp(row.columnLong(0)), ContextCodec.decode(row.columnBlob(1)))));
     if (!sql.state(SEARCHED_KEY).exist()) {
       searchWholeLog();
     }

@@ -176,13 +176,12 @@ public final class ShadowTransfer {
   private void saveParked(ChunkBuffer.Parked parked) {
     String query = "SELECT changes FROM __vg_buffer WHERE site = ?1 AND version = ?2";
     sql.query(query, parked.site(), parked.version().value())
-        .forEach(
-            stored -> {
-              for (Change change : ChunkBuffer.decode(stored.requireBlob(0)).changes()) {
-                Change rebased = rebase(change);
-                addRow(rebased == null ? List.of() : List.of(rebased));
-              }
-            });
+        .forEach(stored -> {
+          for (Change change : ChunkBuffer.decode(stored.requireBlob(0)).changes()) {
+            Change rebased = rebase(change);
+            addRow(rebased == null ? List.of() : List.of(rebased));
+          }
+        });
   }
 
   /// Expresses the counters of a parked change relative to the row as the reset leaves it.

@@ -62,15 +62,14 @@ class CheckerTest {
       other.write("UPDATE t SET a = 'other' WHERE id = 1", "INSERT INTO t VALUES (5, 5, 5)");
       other.write("UPDATE t SET id = 6 WHERE id = 4");
       local.apply(other.written());
-      local.alter(
-          engine -> {
-            local.connection().exec("ALTER TABLE t ADD COLUMN later DEFAULT 7");
-            engine
-                .alterations()
-                .registerAddedColumns(Objects.requireNonNull(engine.tables().find("t")));
-            engine.alterations().finish();
-            return true;
-          });
+      local.alter(engine -> {
+        local.connection().exec("ALTER TABLE t ADD COLUMN later DEFAULT 7");
+        engine
+            .alterations()
+            .registerAddedColumns(Objects.requireNonNull(engine.tables().find("t")));
+        engine.alterations().finish();
+        return true;
+      });
       local.write("UPDATE t SET later = 8 WHERE id = 5");
       local.apply(
           List.of(

@@ -171,19 +171,18 @@ class MergeTest {
   void returningClauseReturnsWrittenRows() {
     TestDatabase one = databases.open(1).create(SCHEMA);
     String returned =
-        one.transact(
-            connection -> {
-              try (Statement row =
-                  connection.prepare(
-                      "INSERT INTO t VALUES (1, 'x', 2), (2, 'y', 3) ON CONFLICT DO UPDATE SET"
-                          + " b = 9 RETURNING id, b")) {
-                var ids = new ArrayList<String>();
-                while (row.step()) {
-                  ids.add(row.columnText(0) + ":" + row.columnText(1));
-                }
-                return ids.toString();
-              }
-            });
+        one.transact(connection -> {
+          try (Statement row =
+              connection.prepare(
+                  "INSERT INTO t VALUES (1, 'x', 2), (2, 'y', 3) ON CONFLICT DO UPDATE SET"
+                      + " b = 9 RETURNING id, b")) {
+            var ids = new ArrayList<String>();
+            while (row.step()) {
+              ids.add(row.columnText(0) + ":" + row.columnText(1));
+            }
+            return ids.toString();
+          }
+        });
     assertThat(returned).isEqualTo("[1:2, 2:3]");
     TestDatabase two = databases.open(2).create(SCHEMA);
     two.apply(one.written());

@@ -43,11 +43,10 @@ class TouchedRowsTest {
 
   private static List<String> format(TouchedRows rows) {
     return IntStream.range(0, rows.count())
-        .mapToObj(
-            row ->
-                rows.table(row)
-                    + Arrays.toString(
-                        Arrays.copyOfRange(rows.keyBytes(), rows.keyStart(row), rows.keyEnd(row))))
+        .mapToObj(row ->
+            rows.table(row)
+                + Arrays.toString(
+                    Arrays.copyOfRange(rows.keyBytes(), rows.keyStart(row), rows.keyEnd(row))))
         .toList();
   }
 }

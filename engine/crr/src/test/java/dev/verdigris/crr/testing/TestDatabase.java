@@ -85,20 +85,19 @@ public final class TestDatabase implements AutoCloseable {
 
   /// Runs `CREATE TABLE` and `CREATE INDEX` statements, and replicates the tables.
   public TestDatabase create(String... definitions) {
-    alter(
-        _ -> {
-          for (String definition : definitions) {
-            if (definition.startsWith("CREATE TABLE")) {
-              connection.exec(definition);
-              engine.alterations().replicate(newestTable());
-            } else {
-              String table = definition.replaceFirst(".* ON (\\w+)\\(.*", "$1");
-              engine.alterations().changeIndex(table, definition);
-            }
-          }
-          engine.alterations().finish();
-          return true;
-        });
+    alter(_ -> {
+      for (String definition : definitions) {
+        if (definition.startsWith("CREATE TABLE")) {
+          connection.exec(definition);
+          engine.alterations().replicate(newestTable());
+        } else {
+          String table = definition.replaceFirst(".* ON (\\w+)\\(.*", "$1");
+          engine.alterations().changeIndex(table, definition);
+        }
+      }
+      engine.alterations().finish();
+      return true;
+    });
     return this;
   }
 
@@ -131,19 +130,18 @@ public final class TestDatabase implements AutoCloseable {
 
   /// Runs the statements in one local transaction.
   public void write(String... statements) {
-    transact(
-        _ -> {
-          for (String sql : statements) {
-            engine.ensureCaptureFiresFirst();
-            if (sql.startsWith("CREATE TRIGGER")) {
-              engine.writeClocksImmediately();
-            }
-            try (Statement statement = connection.prepare(sql)) {
-              statement.run();
-            }
-          }
-          return true;
-        });
+    transact(_ -> {
+      for (String sql : statements) {
+        engine.ensureCaptureFiresFirst();
+        if (sql.startsWith("CREATE TRIGGER")) {
+          engine.writeClocksImmediately();
+        }
+        try (Statement statement = connection.prepare(sql)) {
+          statement.run();
+        }
+      }
+      return true;
+    });
   }
 
   public <T> T transact(Function<Connection, T> work) {
@@ -261,17 +259,14 @@ public final class TestDatabase implements AutoCloseable {
   public static void sendMissing(TestDatabase from, TestDatabase to) {
     var changesets = new ArrayList<Changeset>();
     from.versionVector()
-        .forEach(
-            (actor, stored) ->
-                stored
-                    .completeVersions()
-                    .minus(to.versions.get(actor).completeVersions())
-                    .ranges()
-                    .stream()
-                    .map(
-                        range ->
-                            new Need.Whole(actor, VersionRange.of(range.first(), range.last())))
-                    .forEach(need -> changesets.addAll(from.read(need))));
+        .forEach((actor, stored) ->
+            stored
+                .completeVersions()
+                .minus(to.versions.get(actor).completeVersions())
+                .ranges()
+                .stream()
+                .map(range -> new Need.Whole(actor, VersionRange.of(range.first(), range.last())))
+                .forEach(need -> changesets.addAll(from.read(need))));
     to.apply(changesets);
   }
 

@@ -63,16 +63,15 @@ class ChunksTest {
   private static Changeset chunk(ActorId actor, long version, long from, long to, long last) {
     List<Change> changes =
         LongStream.rangeClosed(from, to)
-            .mapToObj(
-                row ->
-                    new Change(
-                        "t",
-                        PackedKey.pack(List.of(SqlValue.of(row))),
-                        "a",
-                        SqlValue.NULL,
-                        1,
-                        1,
-                        new Seq(row)))
+            .mapToObj(row ->
+                new Change(
+                    "t",
+                    PackedKey.pack(List.of(SqlValue.of(row))),
+                    "a",
+                    SqlValue.NULL,
+                    1,
+                    1,
+                    new Seq(row)))
             .toList();
     return new Changeset.Full(
         actor,

@@ -51,11 +51,10 @@ class VersionLogTest {
         var sql = new EngineSql(connection)) {
       connection.exec(TABLE);
       var compiledColumns = new AtomicInteger();
-      connection.authorizer(
-          (_, _, _, _, _) -> {
-            compiledColumns.incrementAndGet();
-            return Authorizer.Verdict.ALLOW;
-          });
+      connection.authorizer((_, _, _, _, _) -> {
+        compiledColumns.incrementAndGet();
+        return Authorizer.Verdict.ALLOW;
+      });
       var log = new VersionLog(sql);
       read(log, 1);
       assertThat(compiledColumns.getAndSet(0)).isPositive();

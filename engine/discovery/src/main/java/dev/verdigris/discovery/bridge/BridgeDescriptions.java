@@ -24,12 +24,11 @@ public record BridgeDescriptions(Map<String, BridgeDescription> byName) {
     var byName = new TreeMap<String, BridgeDescription>();
     try {
       if (Json.parse(json) instanceof Map<?, ?> members) {
-        members.forEach(
-            (name, value) -> {
-              if (value instanceof Map<?, ?> fields) {
-                byName.put(String.valueOf(name), read(fields));
-              }
-            });
+        members.forEach((name, value) -> {
+          if (value instanceof Map<?, ?> fields) {
+            byName.put(String.valueOf(name), read(fields));
+          }
+        });
       }
     } catch (InvalidDefinitionException _) {
       return NONE;
@@ -61,12 +60,11 @@ public record BridgeDescriptions(Map<String, BridgeDescription> byName) {
   /// Returns the JSON that is stored.
   @Override
   public String toString() {
-    return Json.generate(
-        json -> {
-          json.writeStartObject();
-          byName.forEach((name, bridge) -> write(json.writeName(name), bridge));
-          json.writeEndObject();
-        });
+    return Json.generate(json -> {
+      json.writeStartObject();
+      byName.forEach((name, bridge) -> write(json.writeName(name), bridge));
+      json.writeEndObject();
+    });
   }
 
   private static void write(JsonGenerator json, BridgeDescription bridge) {

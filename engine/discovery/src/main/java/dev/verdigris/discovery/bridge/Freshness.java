@@ -40,34 +40,32 @@ public final class Freshness {
     }
     boolean isImporting =
         !copying(reachable.getOrDefault(self.region(), List.of()), self.region()).isEmpty();
-    reachable.forEach(
-        (region, gateways) -> {
-          Row old = previous.remove(region);
-          boolean mayWait =
-              old == null
-                  || (isSilent(old.text(1))
-                      && unixMillis - old.number(2) < EXPORT_WAIT_MAX.toMillis());
-          RegionStatus status =
-              status(mayWait && isStarting(gateways) ? List.of() : gateways, !gateways.isEmpty());
-          status = isImporting || status.isSilent() ? status : RegionStatus.UNKNOWN;
-          String label = status.toString();
-          Long rtt =
-              gateways.stream()
-                  .flatMap(row -> live.getOrDefault(row.id(), List.of()).stream())
-                  .map(Duration::toMillis)
-                  .min(Long::compare)
-                  .orElse(null);
-          rtt = region.equals(self.region()) ? Long.valueOf(0) : rtt;
-          if (old == null) {
-            regional.putRegion(region, label, false, rtt);
-          } else if (!old.text(1).equals(label)) {
-            regional.putRegion(region, label, isSilent(old.text(1)) && status.isSilent(), rtt);
-          } else if (rtt != null
-              && (old.values().get(3) == null
-                  || Math.abs(rtt - old.number(3)) > Math.max(5, rtt / 5))) {
-            regional.putRegion(region, label, true, rtt);
-          }
-        });
+    reachable.forEach((region, gateways) -> {
+      Row old = previous.remove(region);
+      boolean mayWait =
+          old == null
+              || (isSilent(old.text(1)) && unixMillis - old.number(2) < EXPORT_WAIT_MAX.toMillis());
+      RegionStatus status =
+          status(mayWait && isStarting(gateways) ? List.of() : gateways, !gateways.isEmpty());
+      status = isImporting || status.isSilent() ? status : RegionStatus.UNKNOWN;
+      String label = status.toString();
+      Long rtt =
+          gateways.stream()
+              .flatMap(row -> live.getOrDefault(row.id(), List.of()).stream())
+              .map(Duration::toMillis)
+              .min(Long::compare)
+              .orElse(null);
+      rtt = region.equals(self.region()) ? Long.valueOf(0) : rtt;
+      if (old == null) {
+        regional.putRegion(region, label, false, rtt);
+      } else if (!old.text(1).equals(label)) {
+        regional.putRegion(region, label, isSilent(old.text(1)) && status.isSilent(), rtt);
+      } else if (rtt != null
+          && (old.values().get(3) == null
+              || Math.abs(rtt - old.number(3)) > Math.max(5, rtt / 5))) {
+        regional.putRegion(region, label, true, rtt);
+      }
+    });
     previous.keySet().forEach(regional::deleteRegion);
   }
 

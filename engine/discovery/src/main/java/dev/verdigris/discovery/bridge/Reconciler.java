@@ -222,31 +222,28 @@ public final class Reconciler {
           .forEach(key -> difference(key).contest(target.get(key), startNanos));
     }
     var agrees = new LinkedHashMap<Row, Boolean>();
-    differences.forEach(
-        (key, each) -> {
-          if (each.isContested
-              && (isFirst || isEqual(key))
-              && gateway.confirmSince(each.sinceNanos + GRACE_NANOS, now)) {
-            agrees.put(key, !source.get(key).exists());
-          }
-        });
+    differences.forEach((key, each) -> {
+      if (each.isContested
+          && (isFirst || isEqual(key))
+          && gateway.confirmSince(each.sinceNanos + GRACE_NANOS, now)) {
+        agrees.put(key, !source.get(key).exists());
+      }
+    });
     if (!agrees.isEmpty()) { // a live query can be seconds behind its node
-      sides.readSource(
-          read -> {
-            Row row = layout.normalize(read);
-            agrees.computeIfPresent(layout.keyOf(row), (key, _) -> row.equals(source.get(key)));
-          });
+      sides.readSource(read -> {
+        Row row = layout.normalize(read);
+        agrees.computeIfPresent(layout.keyOf(row), (key, _) -> row.equals(source.get(key)));
+      });
     }
-    agrees.forEach(
-        (key, isSame) -> {
-          if (isSame || !source.isUsable(key)) {
-            difference(key).confirm(source.get(key));
-            settle(key);
-          } else {
-            difference(key).contest(target.get(key), sides.nanoTime());
-            needsRestart |= source.skipped() > 0 && !source.get(key).exists();
-          }
-        });
+    agrees.forEach((key, isSame) -> {
+      if (isSame || !source.isUsable(key)) {
+        difference(key).confirm(source.get(key));
+        settle(key);
+      } else {
+        difference(key).contest(target.get(key), sides.nanoTime());
+        needsRestart |= source.skipped() > 0 && !source.get(key).exists();
+      }
+    });
     return true;
   }
 

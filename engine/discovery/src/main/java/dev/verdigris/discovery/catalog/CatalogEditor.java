@@ -149,10 +149,8 @@ public final class CatalogEditor {
     if (entry != null) {
       entry.announced.all().stream()
           .filter(isRemoved)
-          .forEach(
-              each ->
-                  changeInstance(
-                      entry, instanceOf(entry, each), () -> entry.announced.remove(each)));
+          .forEach(each ->
+              changeInstance(entry, instanceOf(entry, each), () -> entry.announced.remove(each)));
     }
     return this;
   }

@@ -285,24 +285,22 @@ public final class MemoryCatalog implements Catalog {
     long index = nextIndex();
     var changed = new LinkedHashSet<Topic>();
     var deltas = new HashMap<String, ServiceDelta>();
-    outdated.forEach(
-        (entry, ids) -> {
-          if (ids.remove(CatalogEditor.NODE_ITSELF)) {
-            publishNode(entry, index, changed);
-            ids.addAll(entry.instanceIds());
-          }
-          ids.forEach(id -> publishInstance(entry, id, index, deltas, changed));
-          entry.index = index;
-          changed.add(new Topic.OfNode(entry.name));
-          if (entry.isEmpty()) {
-            entries.remove(entry.name);
-          }
-        });
-    deltas.forEach(
-        (key, delta) -> {
-          publishService(key, delta, index, changed);
-          changed.add(new Topic.OfService(key));
-        });
+    outdated.forEach((entry, ids) -> {
+      if (ids.remove(CatalogEditor.NODE_ITSELF)) {
+        publishNode(entry, index, changed);
+        ids.addAll(entry.instanceIds());
+      }
+      ids.forEach(id -> publishInstance(entry, id, index, deltas, changed));
+      entry.index = index;
+      changed.add(new Topic.OfNode(entry.name));
+      if (entry.isEmpty()) {
+        entries.remove(entry.name);
+      }
+    });
+    deltas.forEach((key, delta) -> {
+      publishService(key, delta, index, changed);
+      changed.add(new Topic.OfService(key));
+    });
     Datacenters before = datacenters;
     if (areDatacentersOutdated) {
       areDatacentersOutdated = false;

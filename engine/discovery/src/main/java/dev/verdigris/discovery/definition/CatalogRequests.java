@@ -110,14 +110,13 @@ public final class CatalogRequests {
       throw Fields.mismatch("Service", "a JSON object", value);
     }
     var renamed = new LinkedHashMap<String, @Nullable Object>();
-    written.forEach(
-        (key, field) -> {
-          String name = String.valueOf(key);
-          // The Go client sends weights of 0 if none are set.
-          if (!(name.equalsIgnoreCase("Weights") && Fields.isZero(field))) {
-            renamed.put(name.equalsIgnoreCase("Service") ? "Name" : name, field);
-          }
-        });
+    written.forEach((key, field) -> {
+      String name = String.valueOf(key);
+      // The Go client sends weights of 0 if none are set.
+      if (!(name.equalsIgnoreCase("Weights") && Fields.isZero(field))) {
+        renamed.put(name.equalsIgnoreCase("Service") ? "Name" : name, field);
+      }
+    });
     var json = new Fields(renamed, "Service");
 
     Service service = ServiceParser.service(json);

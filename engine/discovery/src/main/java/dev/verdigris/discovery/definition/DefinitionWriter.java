@@ -43,9 +43,8 @@ public final class DefinitionWriter {
     var addresses = new TreeMap<String, Object>();
     extras
         .taggedAddresses()
-        .forEach(
-            (tag, each) ->
-                addresses.put(tag, pair("Address", each.address(), "Port", each.port()).fields));
+        .forEach((tag, each) ->
+            addresses.put(tag, pair("Address", each.address(), "Port", each.port()).fields));
     if (!addresses.isEmpty()) {
       json.putAlways("TaggedAddresses", addresses);
     }

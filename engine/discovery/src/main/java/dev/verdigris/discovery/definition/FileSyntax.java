@@ -49,13 +49,12 @@ public final class FileSyntax {
   public static List<String> agentSettings(@Nullable Object document) {
     var settings = new ArrayList<String>();
     if (document instanceof Map<?, ?> map && !hasName(map)) {
-      map.forEach(
-          (written, value) -> {
-            String key = Fields.normalize(written.toString());
-            if (!DEFINITIONS.contains(key) && (NAMED_SETTINGS.contains(key) || !hasName(value))) {
-              settings.add(written.toString());
-            }
-          });
+      map.forEach((written, value) -> {
+        String key = Fields.normalize(written.toString());
+        if (!DEFINITIONS.contains(key) && (NAMED_SETTINGS.contains(key) || !hasName(value))) {
+          settings.add(written.toString());
+        }
+      });
     }
     return settings;
   }
@@ -66,15 +65,14 @@ public final class FileSyntax {
     if (document instanceof List<?> list) {
       list.forEach(each -> found.addAll(ignoredFields(each)));
     } else if (document instanceof Map<?, ?> map) {
-      map.forEach(
-          (written, value) -> {
-            String key = Fields.normalize(written.toString());
-            if (DEFINITIONS.contains(key)) {
-              found.addAll(ignoredFields(value));
-            } else if (IGNORED.contains(key) && !Fields.isZero(value)) {
-              found.add(written.toString());
-            }
-          });
+      map.forEach((written, value) -> {
+        String key = Fields.normalize(written.toString());
+        if (DEFINITIONS.contains(key)) {
+          found.addAll(ignoredFields(value));
+        } else if (IGNORED.contains(key) && !Fields.isZero(value)) {
+          found.add(written.toString());
+        }
+      });
     }
     return found;
   }

@@ -54,11 +54,10 @@ public final class HttpUrl {
   private static String escape(String text) {
     return ILLEGAL
         .matcher(text)
-        .replaceAll(
-            found ->
-                HexFormat.of()
-                    .withPrefix("%")
-                    .withUpperCase()
-                    .formatHex(found.group().getBytes(StandardCharsets.UTF_8)));
+        .replaceAll(found ->
+            HexFormat.of()
+                .withPrefix("%")
+                .withUpperCase()
+                .formatHex(found.group().getBytes(StandardCharsets.UTF_8)));
   }
 }

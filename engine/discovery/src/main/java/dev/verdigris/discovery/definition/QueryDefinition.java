@@ -213,13 +213,12 @@ public record QueryDefinition(
   /// Returns the JSON text with Consul's fields, in alphabetical order. The order must not change,
   /// because an import from Consul stores a hash of this text.
   public String toJson() {
-    return Json.generate(
-        json -> {
-          json.writeStartObject();
-          writeDns(json);
-          writeOtherFields(json);
-          json.writeEndObject();
-        });
+    return Json.generate(json -> {
+      json.writeStartObject();
+      writeDns(json);
+      writeOtherFields(json);
+      json.writeEndObject();
+    });
   }
 
   /// Writes the same object with the fields that the API adds to a stored query.

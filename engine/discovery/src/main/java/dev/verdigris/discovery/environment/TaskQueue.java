@@ -38,11 +38,10 @@ public interface TaskQueue extends Executor {
     var isQueued = new AtomicBoolean();
     return () -> {
       if (isQueued.compareAndSet(false, true)) {
-        execute(
-            () -> {
-              isQueued.set(false);
-              task.run();
-            });
+        execute(() -> {
+          isQueued.set(false);
+          task.run();
+        });
       }
     };
   }

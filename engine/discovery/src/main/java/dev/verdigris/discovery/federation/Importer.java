@@ -89,13 +89,12 @@ public final class Importer {
 
   /// @param touched the services whose rows may have changed, by region
   public void loadServices(RegionStore store, Map<String, Set<String>> touched) {
-    regions.forEach(
-        (name, region) ->
-            region.load(
-                store,
-                touched.getOrDefault(name, Set.of()).stream()
-                    .filter(each -> !each.startsWith(RegionStore.WANT))
-                    .toList()));
+    regions.forEach((name, region) ->
+        region.load(
+            store,
+            touched.getOrDefault(name, Set.of()).stream()
+                .filter(each -> !each.startsWith(RegionStore.WANT))
+                .toList()));
     publish();
   }
 

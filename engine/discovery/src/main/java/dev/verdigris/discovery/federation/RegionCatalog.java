@@ -62,23 +62,21 @@ final class RegionCatalog {
   Set<String> replace(Map<String, Map<String, Entry>> next) {
     var changed = new TreeSet<String>();
     var nodes = new TreeSet<String>();
-    next.forEach(
-        (service, entries) -> {
-          Map<String, Entry> old = byService.getOrDefault(service, Map.of());
-          byService.compute(service, (_, _) -> entries.isEmpty() ? null : entries);
-          for (Entry each :
-              Stream.concat(old.values().stream(), entries.values().stream()).toList()) {
-            Entry after = entries.get(each.instance.key());
-            if (!Objects.equals(old.get(each.instance.key()), after)) {
-              String node = each.instance.node().name();
-              var onNode = byNode.computeIfAbsent(node, _ -> new LinkedHashMap<>());
-              List<String> id = List.of(service, each.instance.service().id());
-              var _ = after == null ? onNode.remove(id) : onNode.putLast(id, after);
-              nodes.add(node);
-              changed.add(service);
-            }
-          }
-        });
+    next.forEach((service, entries) -> {
+      Map<String, Entry> old = byService.getOrDefault(service, Map.of());
+      byService.compute(service, (_, _) -> entries.isEmpty() ? null : entries);
+      for (Entry each : Stream.concat(old.values().stream(), entries.values().stream()).toList()) {
+        Entry after = entries.get(each.instance.key());
+        if (!Objects.equals(old.get(each.instance.key()), after)) {
+          String node = each.instance.node().name();
+          var onNode = byNode.computeIfAbsent(node, _ -> new LinkedHashMap<>());
+          List<String> id = List.of(service, each.instance.service().id());
+          var _ = after == null ? onNode.remove(id) : onNode.putLast(id, after);
+          nodes.add(node);
+          changed.add(service);
+        }
+      }
+    });
     catalog.edit(edit -> nodes.forEach(node -> rebuild(edit, node)));
     nodes.forEach(node -> byNode.computeIfPresent(node, (_, all) -> all.isEmpty() ? null : all));
     return changed;
@@ -106,11 +104,10 @@ final class RegionCatalog {
     List<Check> own = checksOf(latest.instance, "");
     edit.putNode(latest.instance.node()).store(node, "", null, own);
     var lastKnown = new HashMap<String, OwnerStatus.Verdict>();
-    instances.forEach(
-        (id, each) -> {
-          edit.store(node, id, each.service(), checksOf(each, id));
-          lastKnown.put(id, OwnerStatus.Verdict.LAST_KNOWN);
-        });
+    instances.forEach((id, each) -> {
+      edit.store(node, id, each.service(), checksOf(each, id));
+      lastKnown.put(id, OwnerStatus.Verdict.LAST_KNOWN);
+    });
     // Any other liveness would replace the exported serfHealth, which may be critical.
     boolean hasFailed = own.stream().anyMatch(each -> each.status() == Status.CRITICAL);
     if (contact == Contact.CURRENT || hasFailed) {

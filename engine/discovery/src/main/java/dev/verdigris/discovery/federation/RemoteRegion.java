@@ -320,19 +320,18 @@ final class RemoteRegion implements Coverage {
     }
     Map<Detail, ExportedInstance> known = loaded.getOrDefault(service, Loaded.NONE).details;
     var details = new HashMap<Detail, ExportedInstance>();
-    rows.forEach(
-        (item, row) -> {
-          ExportedInstance instance = known.get(row);
-          if (instance == null) {
-            ExportedInstance decoded = row.decode();
-            instance = decoded == null ? null : decoded.in(name, isWan);
-          }
-          if (instance != null
-              && instance.key().equals(item)
-              && instance.service().name().equalsIgnoreCase(service)) {
-            details.put(row, instance);
-          }
-        });
+    rows.forEach((item, row) -> {
+      ExportedInstance instance = known.get(row);
+      if (instance == null) {
+        ExportedInstance decoded = row.decode();
+        instance = decoded == null ? null : decoded.in(name, isWan);
+      }
+      if (instance != null
+          && instance.key().equals(item)
+          && instance.service().name().equalsIgnoreCase(service)) {
+        details.put(row, instance);
+      }
+    });
     boolean isFull = count != null && count.value().equals(Integer.toString(details.size()));
     return new Loaded(summary.options, summary.summary, details, isFull, summary.bytes + size);
   }
@@ -353,22 +352,21 @@ final class RemoteRegion implements Coverage {
     var hadPolicy = new HashSet<String>();
     var switched = new TreeSet<String>(); // those whose coverage changes
     boolean hadEverything = hasEverything;
-    next.forEach(
-        (service, now) -> {
-          Loaded old = loaded.getOrDefault(service, Loaded.NONE);
-          Loaded after = now == null ? Loaded.NONE : now;
-          if (!Lookup.policyIn(contents.catalog, service).isNone()) {
-            hadPolicy.add(service);
-          }
-          if (old.isFull != after.isFull || !old.options.equals(after.options)) {
-            switched.add(service);
-            var reduced =
-                new Summary.Options(after.options.hasDetails(), false, old.options.failover());
-            loaded.put(service, new Loaded(reduced, Map.of(), Map.of(), false, 0));
-            hasEverything = false;
-          }
-          entries.put(service, after.entries());
-        });
+    next.forEach((service, now) -> {
+      Loaded old = loaded.getOrDefault(service, Loaded.NONE);
+      Loaded after = now == null ? Loaded.NONE : now;
+      if (!Lookup.policyIn(contents.catalog, service).isNone()) {
+        hadPolicy.add(service);
+      }
+      if (old.isFull != after.isFull || !old.options.equals(after.options)) {
+        switched.add(service);
+        var reduced =
+            new Summary.Options(after.options.hasDetails(), false, old.options.failover());
+        loaded.put(service, new Loaded(reduced, Map.of(), Map.of(), false, 0));
+        hasEverything = false;
+      }
+      entries.put(service, after.entries());
+    });
     Set<String> changed = contents.replace(entries);
     next.forEach((service, now) -> loaded.compute(service, (_, _) -> now));
     hasEverything =

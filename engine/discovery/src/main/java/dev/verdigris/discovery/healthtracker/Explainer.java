@@ -34,11 +34,10 @@ record Explainer(
 
     otherRegion.stream()
         .filter(ranks::containsKey)
-        .forEach(
-            each ->
-                all.add(
-                    new Explanation(
-                        each, ranks.get(each), Explanation.failoverReason(each), List.of())));
+        .forEach(each ->
+            all.add(
+                new Explanation(
+                    each, ranks.get(each), Explanation.failoverReason(each), List.of())));
     return all;
   }
 
@@ -47,9 +46,8 @@ record Explainer(
       ServiceView service, List<Instance> selected, List<Instance> otherRegion) {
     var ranks = rank(service, otherRegion);
     return selected.stream()
-        .map(
-            each ->
-                new Explanation(each, ranks.get(each), reason(each, ranks.get(each)), List.of()))
+        .map(each ->
+            new Explanation(each, ranks.get(each), reason(each, ranks.get(each)), List.of()))
         .toList();
   }
 

@@ -73,13 +73,12 @@ final class HealthLoop implements AutoCloseable {
   }
 
   private void step(int queuedMax, Runnable last) {
-    catalog.edit(
-        current -> {
-          editor = current;
-          runQueued(queuedMax);
-          last.run();
-          setAlarm(poll.apply(node.now()));
-        });
+    catalog.edit(current -> {
+      editor = current;
+      runQueued(queuedMax);
+      last.run();
+      setAlarm(poll.apply(node.now()));
+    });
     afterStep.forEach(Runnable::run);
     afterStep.clear();
     if (!tasks.isEmpty()) {

@@ -201,11 +201,10 @@ public final class HealthTracker implements AutoCloseable {
       return;
     }
     queuedPackets.incrementAndGet();
-    thread.execute(
-        () -> {
-          queuedPackets.decrementAndGet();
-          protocol().onPacket(packet, node.now());
-        });
+    thread.execute(() -> {
+      queuedPackets.decrementAndGet();
+      protocol().onPacket(packet, node.now());
+    });
   }
 
   private @Nullable Moment poll(Moment now) {
@@ -388,12 +387,11 @@ public final class HealthTracker implements AutoCloseable {
   ///
   /// @param storedDownRows [Failures#downRows] of the previous run
   public void startServing(Map<String, Long> storedDownRows) {
-    thread.run(
-        () -> {
-          configure(settings.unsupervisedMax(), true, settings.distrustsSelf());
-          storedOwners.clear();
-          summarize(storedDownRows);
-        });
+    thread.run(() -> {
+      configure(settings.unsupervisedMax(), true, settings.distrustsSelf());
+      storedOwners.clear();
+      summarize(storedDownRows);
+    });
   }
 
   /// Does the same on a node without a catalog, and does not block.
@@ -418,16 +416,15 @@ public final class HealthTracker implements AutoCloseable {
   ///
   /// @param nodes the names under which `edit` changes anything
   public void editCatalog(Collection<String> nodes, Consumer<CatalogEditor> edit) {
-    thread.run(
-        () -> {
-          edit.accept(thread.editor());
-          for (String name : nodes) {
-            ActorId owner = directory.ownerOf(name);
-            if (owner != null) {
-              protocol().onCatalogChanged(owner, node.now());
-            }
-          }
-        });
+    thread.run(() -> {
+      edit.accept(thread.editor());
+      for (String name : nodes) {
+        ActorId owner = directory.ownerOf(name);
+        if (owner != null) {
+          protocol().onCatalogChanged(owner, node.now());
+        }
+      }
+    });
   }
 
   /// In a task: sets the owner of a node that has been added, or null if it is external or removed.
@@ -524,12 +521,11 @@ public final class HealthTracker implements AutoCloseable {
   /// a peer's confirmation has arrived.
   public boolean awaitsOwnEvidence() {
     return Objects.requireNonNull(
-        call(
-            () ->
-                protocol()
-                    .statusOf(node.actor())
-                    .exceptions()
-                    .containsValue(OwnerStatus.Verdict.DROPPED)));
+        call(() ->
+            protocol()
+                .statusOf(node.actor())
+                .exceptions()
+                .containsValue(OwnerStatus.Verdict.DROPPED)));
   }
 
   /// Returns whether a host is unreachable from this node. After a start, that hides all its instances until
@@ -567,11 +563,10 @@ public final class HealthTracker implements AutoCloseable {
 
   /// See [HealthProtocol#announcePresence]. Returns when the announcement has been sent.
   public void announcePresence(boolean hasLeft) {
-    thread.run(
-        () -> {
-          protocol().announceHost(new HealthEntry.HostInfo(node.bootId(), hasCatalog), node.now());
-          protocol().announcePresence(hasLeft, node.now());
-        });
+    thread.run(() -> {
+      protocol().announceHost(new HealthEntry.HostInfo(node.bootId(), hasCatalog), node.now());
+      protocol().announcePresence(hasLeft, node.now());
+    });
   }
 
   /// Queues a task for the health thread. It must not block.

@@ -74,12 +74,11 @@ public final class HistoryRecorder implements AutoCloseable {
   public void close() {
     readiness.close();
     var _ =
-        health.call(
-            () -> {
-              mayStart = false;
-              catalog.setObserver(null);
-              return true;
-            });
+        health.call(() -> {
+          mayStart = false;
+          catalog.setObserver(null);
+          return true;
+        });
   }
 
   private void startIfReady() {
@@ -135,11 +134,10 @@ public final class HistoryRecorder implements AutoCloseable {
     public void onRegionsChanged(Collection<String> services) {
       for (String each : services) {
         if (failingOver.add(each)) {
-          health.execute(
-              () -> {
-                failingOver.remove(each);
-                var _ = editsOf(lowercase(each));
-              });
+          health.execute(() -> {
+            failingOver.remove(each);
+            var _ = editsOf(lowercase(each));
+          });
         }
       }
     }
@@ -169,12 +167,11 @@ public final class HistoryRecorder implements AutoCloseable {
             : old;
     old.keySet().forEach(each -> edited.computeIfAbsent(each, this::unedited));
     next.keySet().forEach(each -> edited.computeIfAbsent(each, this::unedited));
-    edited.forEach(
-        (subject, edit) ->
-            recordInstance(
-                now,
-                old.containsKey(subject) ? old.get(subject) : RankedInstance.of(edit.before),
-                next.containsKey(subject) ? next.get(subject) : RankedInstance.of(edit.after)));
+    edited.forEach((subject, edit) ->
+        recordInstance(
+            now,
+            old.containsKey(subject) ? old.get(subject) : RankedInstance.of(edit.before),
+            next.containsKey(subject) ? next.get(subject) : RankedInstance.of(edit.after)));
   }
 
   private Edit unedited(Subject subject) {

@@ -123,13 +123,12 @@ public final class CatalogLoader implements AutoCloseable {
   /// @param isRestoring whether the node takes its registrations from the rows, which it should not do
   ///     from those of a backup
   public void start(boolean isRestoring) {
-    worker.run(
-        () -> {
-          reader = new CatalogReader(node.store().openReader());
-          storedDownNodes = reader.read(CatalogRows::downNodes);
-          // Later, the row may be the first of a partial sync.
-          hadStoredCatalog = !isRestoring && hasOwnRow();
-        });
+    worker.run(() -> {
+      reader = new CatalogReader(node.store().openReader());
+      storedDownNodes = reader.read(CatalogRows::downNodes);
+      // Later, the row may be the first of a partial sync.
+      hadStoredCatalog = !isRestoring && hasOwnRow();
+    });
     node.followMembership(
         (_, _) -> {},
         event -> {
@@ -285,11 +284,10 @@ public final class CatalogLoader implements AutoCloseable {
 
   private boolean knowsAllOwners() {
     return owners.entrySet().stream()
-        .allMatch(
-            each ->
-                each.getKey().equals(catalog.localNode().name())
-                    || knownActors.contains(each.getValue())
-                    || storedDownNodes.containsKey(each.getKey()));
+        .allMatch(each ->
+            each.getKey().equals(catalog.localNode().name())
+                || knownActors.contains(each.getValue())
+                || storedDownNodes.containsKey(each.getKey()));
   }
 
   /// @return the other active members
@@ -353,24 +351,22 @@ public final class CatalogLoader implements AutoCloseable {
 
   private void edit(Consumer<RowImporter> work) {
     reader()
-        .read(
-            rows -> {
-              work.accept(
-                  new RowImporter(rows, catalog, health, owners, kept, late, hasImportedTables));
-              return true;
-            });
+        .read(rows -> {
+          work.accept(
+              new RowImporter(rows, catalog, health, owners, kept, late, hasImportedTables));
+          return true;
+        });
   }
 
   private void updateRoundTrips(Map<ActorId, MemberView> members) {
     var roundTrips = new HashMap<String, Long>();
-    owners.forEach(
-        (name, actor) -> {
-          MemberView member = members.get(actor);
-          Duration distance = member == null ? null : member.distance();
-          if (distance != null) {
-            roundTrips.put(name, Math.max(1, distance.toNanos()));
-          }
-        });
+    owners.forEach((name, actor) -> {
+      MemberView member = members.get(actor);
+      Duration distance = member == null ? null : member.distance();
+      if (distance != null) {
+        roundTrips.put(name, Math.max(1, distance.toNanos()));
+      }
+    });
     catalog.setRoundTrips(roundTrips);
   }
 
@@ -388,12 +384,11 @@ public final class CatalogLoader implements AutoCloseable {
   @Override
   public void close() {
     sqlServices.close();
-    worker.close(
-        () -> {
-          unsubscribe();
-          if (reader != null) {
-            reader.close();
-          }
-        });
+    worker.close(() -> {
+      unsubscribe();
+      if (reader != null) {
+        reader.close();
+      }
+    });
   }
 }

@@ -77,11 +77,10 @@ final class RowImporter {
       names.addAll(rows.importedNodes());
     }
     names.removeIf(this::isKept);
-    catalog.reload(
-        () -> {
-          names.forEach(this::loadNode);
-          applyEdits();
-        });
+    catalog.reload(() -> {
+      names.forEach(this::loadNode);
+      applyEdits();
+    });
   }
 
   void load(Collection<CatalogKey> keys, Set<String> importedNodes) {
@@ -116,16 +115,15 @@ final class RowImporter {
         wholeNodes.add(node);
       }
     }
-    instancesByNode.forEach(
-        (node, ids) -> {
-          // Imported checks have no index by instance, and a node's checks affect all its
-          // instances.
-          if (ids.contains("") || (hasImportedTables && rows.isImportedNode(node))) {
-            wholeNodes.add(node);
-          } else if (!wholeNodes.contains(node)) {
-            ids.forEach(id -> loadInstance(node, id));
-          }
-        });
+    instancesByNode.forEach((node, ids) -> {
+      // Imported checks have no index by instance, and a node's checks affect all its
+      // instances.
+      if (ids.contains("") || (hasImportedTables && rows.isImportedNode(node))) {
+        wholeNodes.add(node);
+      } else if (!wholeNodes.contains(node)) {
+        ids.forEach(id -> loadInstance(node, id));
+      }
+    });
     wholeNodes.forEach(this::loadNode);
     applyEdits();
   }
@@ -162,11 +160,10 @@ final class RowImporter {
     List<Check> checks = checkRows.stream().map(row -> withPeerProbe(row, service)).toList();
     editedNodes.add(node);
     editedBytes += CatalogEditor.instanceBytes(service, checks);
-    edits.add(
-        editor -> {
-          editor.replaceInstance(node, id, service, checks);
-          editor.setMirrored(node, id, isMirrored);
-        });
+    edits.add(editor -> {
+      editor.replaceInstance(node, id, service, checks);
+      editor.setMirrored(node, id, isMirrored);
+    });
   }
 
   private static Check withPeerProbe(CheckRow row, @Nullable Service service) {
@@ -205,19 +202,18 @@ final class RowImporter {
     ActorId owner = row == null ? null : row.owner();
     owners.compute(name, (_, _) -> owner);
     editedNodes.add(name);
-    edits.add(
-        editor -> {
-          if (row != null) {
-            editor.putNode(row.node());
-          } else if (isImported) {
-            // Consul sync does not store the address of a host, so clients must resolve its name.
-            String datacenter = catalog.localNode().datacenter();
-            editor.putNode(new Node(name, Node.idOf(name), name, datacenter, Map.of(), Map.of()));
-          } else {
-            editor.removeNode(name);
-          }
-          health.setOwner(name, owner);
-        });
+    edits.add(editor -> {
+      if (row != null) {
+        editor.putNode(row.node());
+      } else if (isImported) {
+        // Consul sync does not store the address of a host, so clients must resolve its name.
+        String datacenter = catalog.localNode().datacenter();
+        editor.putNode(new Node(name, Node.idOf(name), name, datacenter, Map.of(), Map.of()));
+      } else {
+        editor.removeNode(name);
+      }
+      health.setOwner(name, owner);
+    });
   }
 
   private void loadAtOnce(String name, boolean hasRow, Set<String> ids) {
@@ -240,14 +236,13 @@ final class RowImporter {
         checks.values().stream().collect(Collectors.groupingBy(each -> each.check().serviceId()));
     ids.addAll(services.keySet());
     ids.addAll(checksById.keySet());
-    ids.forEach(
-        id ->
-            replace(
-                name,
-                id,
-                services.get(id),
-                checksById.getOrDefault(id, List.of()),
-                !registered.contains(id)));
+    ids.forEach(id ->
+        replace(
+            name,
+            id,
+            services.get(id),
+            checksById.getOrDefault(id, List.of()),
+            !registered.contains(id)));
   }
 
   /// Adds the rows of Consul sync, except for instances that are also registered with Verdigris.

@@ -107,20 +107,18 @@ final class SqlServiceQuery {
 
     @Override
     public void onFailure(String reason) {
-      run(
-          () -> {
-            discardResult();
-            fail(reason + "; correct it in discovery.sql_services");
-          });
+      run(() -> {
+        discardResult();
+        fail(reason + "; correct it in discovery.sql_services");
+      });
     }
 
     private void run(Runnable task) {
-      worker.run(
-          () -> {
-            if (subscription == this) {
-              task.run();
-            }
-          });
+      worker.run(() -> {
+        if (subscription == this) {
+          task.run();
+        }
+      });
     }
   }
 

@@ -97,11 +97,10 @@ public final class SqlServices {
     var owner = new QueryOwner();
     Map<String, String> current = configured;
     wanted = current.keySet();
-    current.forEach(
-        (name, sql) ->
-            queries
-                .computeIfAbsent(name, _ -> new SqlServiceQuery(name, node, catalog, worker, owner))
-                .setSql(sql));
+    current.forEach((name, sql) ->
+        queries
+            .computeIfAbsent(name, _ -> new SqlServiceQuery(name, node, catalog, worker, owner))
+            .setSql(sql));
     owner.onStateChanged();
   }
 

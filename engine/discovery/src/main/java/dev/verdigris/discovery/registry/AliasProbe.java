@@ -76,12 +76,11 @@ final class AliasProbe {
             .filter(
                 each -> each.status() != Status.PASSING && !(isLocal && each.id().equals(checkId)))
             .max(Comparator.comparing(Check::status))
-            .map(
-                worst ->
-                    new ProbeResult(
-                        worst.status(),
-                        "Aliased check \"" + worst.name() + "\" is " + worst.status().label(),
-                        ""))
+            .map(worst ->
+                new ProbeResult(
+                    worst.status(),
+                    "Aliased check \"" + worst.name() + "\" is " + worst.status().label(),
+                    ""))
             .orElse(new ProbeResult(Status.PASSING, "All checks passing.", ""));
   }
 }

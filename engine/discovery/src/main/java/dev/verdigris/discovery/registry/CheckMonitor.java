@@ -128,10 +128,9 @@ final class CheckMonitor {
         case Probe.Alias alias ->
             stopProbe =
                 new AliasProbe(catalog, definition.id(), alias, this::onProbe)
-                    .start(
-                        (delay, task) -> {
-                          var _ = health.schedule(delay, task);
-                        });
+                    .start((delay, task) -> {
+                      var _ = health.schedule(delay, task);
+                    });
         case Probe.Ttl(Duration ttl) -> expireAfter(ttl);
         case Probe.Maintenance _ -> health.announce(current());
       }
@@ -219,14 +218,13 @@ final class CheckMonitor {
         counters.statusChanges.increment();
         String status = state.status().label();
         String output = state.status() == Status.PASSING ? "" : " output=" + current().summary();
-        health.afterStep(
-            () ->
-                LOG.log(
-                    Level.INFO,
-                    "check status changed check={0} status={1}{2}",
-                    definition.id(),
-                    status,
-                    output));
+        health.afterStep(() ->
+            LOG.log(
+                Level.INFO,
+                "check status changed check={0} status={1}{2}",
+                definition.id(),
+                status,
+                output));
       }
       updateDeregistration(result);
     }
@@ -289,35 +287,33 @@ final class CheckMonitor {
             ? new CheckState(initialStatus, "", node.unixMillis())
             : new CheckState(earlier.status(), earlier.output(), earlier.changedAtMillis());
     var check = new Running(definition, source, state);
-    whileOpen(
-        () -> {
-          check.start();
-          check.setUnchecked(
-              earlier != null
-                  && (definition.probe() instanceof Probe.Periodic
-                      || definition.probe() instanceof Probe.Alias));
-          if (heartbeat != null && definition.probe() instanceof Probe.Ttl(Duration ttl)) {
-            check.resume(heartbeat, ttl);
-          }
-        });
+    whileOpen(() -> {
+      check.start();
+      check.setUnchecked(
+          earlier != null
+              && (definition.probe() instanceof Probe.Periodic
+                  || definition.probe() instanceof Probe.Alias));
+      if (heartbeat != null && definition.probe() instanceof Probe.Ttl(Duration ttl)) {
+        check.resume(heartbeat, ttl);
+      }
+    });
     return check;
   }
 
   /// Gives a check another definition. It keeps its status.
   Running replace(Running before, CheckDefinition definition, Source source) {
     var check = new Running(definition, source, before.state);
-    whileOpen(
-        () -> {
-          before.stop();
-          if (!before.definition.probe().equals(definition.probe())) {
-            check.state.clearOutput();
-            health.showLocally(check.current());
-            onRowChanged.accept(definition.id());
-          }
-          check.start();
-          check.setUnchecked(before.isUnchecked);
-          before.setUnchecked(false);
-        });
+    whileOpen(() -> {
+      before.stop();
+      if (!before.definition.probe().equals(definition.probe())) {
+        check.state.clearOutput();
+        health.showLocally(check.current());
+        onRowChanged.accept(definition.id());
+      }
+      check.start();
+      check.setUnchecked(before.isUnchecked);
+      before.setUnchecked(false);
+    });
     return check;
   }
 
@@ -325,14 +321,13 @@ final class CheckMonitor {
   Running restart(Running before, CheckDefinition definition, Source source) {
     long at = Math.max(node.unixMillis(), before.current().changedAtMillis() + 1);
     var check = new Running(definition, source, new CheckState(definition.initialStatus(), "", at));
-    whileOpen(
-        () -> {
-          before.stop();
-          announceMove(definition.serviceId());
-          health.announce(check.current());
-          check.start();
-          before.setUnchecked(false);
-        });
+    whileOpen(() -> {
+      before.stop();
+      announceMove(definition.serviceId());
+      health.announce(check.current());
+      check.start();
+      before.setUnchecked(false);
+    });
     return check;
   }
 
@@ -340,40 +335,37 @@ final class CheckMonitor {
   ///
   /// @param isInstanceRemoved whether its instance is removed with it
   void stop(Running check, boolean isInstanceRemoved) {
-    whileOpen(
-        () -> {
-          check.stop();
-          Check last = check.current();
-          long at = Math.max(node.unixMillis(), last.changedAtMillis() + 1);
-          Check ended =
-              last.withState(
-                  last.isMaintenance() ? Status.PASSING : Status.CRITICAL, "Deregistered", at);
-          if (isInstanceRemoved) {
-            var _ = health.schedule(DEREGISTRATION_DELAY, () -> announceEnd(check, ended));
-          } else if (last.isMaintenance()) {
-            announceEnd(check, ended);
-          } else {
-            check.setUnchecked(false);
-          }
-        });
+    whileOpen(() -> {
+      check.stop();
+      Check last = check.current();
+      long at = Math.max(node.unixMillis(), last.changedAtMillis() + 1);
+      Check ended =
+          last.withState(
+              last.isMaintenance() ? Status.PASSING : Status.CRITICAL, "Deregistered", at);
+      if (isInstanceRemoved) {
+        var _ = health.schedule(DEREGISTRATION_DELAY, () -> announceEnd(check, ended));
+      } else if (last.isMaintenance()) {
+        announceEnd(check, ended);
+      } else {
+        check.setUnchecked(false);
+      }
+    });
   }
 
   /// Announces that a maintenance has ended, whose row a previous run could not delete.
   void announceEndOfMaintenance(Check row) {
-    whileOpen(
-        () -> {
-          long at = Math.max(node.unixMillis(), row.changedAtMillis() + 1);
-          health.announce(row.withState(Status.PASSING, "Deregistered", at));
-        });
+    whileOpen(() -> {
+      long at = Math.max(node.unixMillis(), row.changedAtMillis() + 1);
+      health.announce(row.withState(Status.PASSING, "Deregistered", at));
+    });
   }
 
   /// Ends a check, and lets its last result count until its row is deleted.
   void stopSilently(Running check) {
-    whileOpen(
-        () -> {
-          check.stop();
-          check.setUnchecked(false);
-        });
+    whileOpen(() -> {
+      check.stop();
+      check.setUnchecked(false);
+    });
   }
 
   private void announceEnd(Running check, Check ended) {
@@ -389,24 +381,22 @@ final class CheckMonitor {
   void announceRegistration(String id, @Nullable Service service, boolean isMove) {
     var registration =
         new Registration(id, service != null, service == null ? 0 : service.endpointHash());
-    whileOpen(
-        () -> {
-          if (!isMove) {
-            moves.remove(id);
-            health.announce(registration);
-          } else if (moves.put(id, registration) == null) {
-            var _ = health.schedule(MOVE_DELAY, () -> announceMove(id));
-          }
-        });
+    whileOpen(() -> {
+      if (!isMove) {
+        moves.remove(id);
+        health.announce(registration);
+      } else if (moves.put(id, registration) == null) {
+        var _ = health.schedule(MOVE_DELAY, () -> announceMove(id));
+      }
+    });
   }
 
   /// Ends a registration without an announcement.
   void forgetRegistration(String id) {
-    whileOpen(
-        () -> {
-          announceMove(id);
-          health.forgetRegistration(id);
-        });
+    whileOpen(() -> {
+      announceMove(id);
+      health.forgetRegistration(id);
+    });
   }
 
   private void announceMove(String id) {
@@ -419,24 +409,23 @@ final class CheckMonitor {
   /// Stops the checks, and tells peers for how long each instance may stay without them.
   void stopForRestart(Duration usual) {
     var _ =
-        health.call(
-            () -> {
-              isClosed = true;
-              List.copyOf(moves.keySet()).forEach(this::announceMove);
-              var shorter = new TreeMap<String, Duration>();
-              for (Running each : List.copyOf(checks.values())) {
-                Duration left = each.expiresAt == null ? usual : each.expiresAt.since(node.now());
-                if (left.compareTo(usual) < 0) {
-                  shorter.merge(each.definition.serviceId(), left, CheckMonitor::min);
-                }
-                each.stop();
-              }
-              // The TTL of one of the node's own checks limits all its instances.
-              Duration limit = Objects.requireNonNullElse(shorter.remove(""), usual);
-              shorter.values().removeIf(each -> each.compareTo(limit) >= 0);
-              health.announceRestart(limit, shorter);
-              return true;
-            });
+        health.call(() -> {
+          isClosed = true;
+          List.copyOf(moves.keySet()).forEach(this::announceMove);
+          var shorter = new TreeMap<String, Duration>();
+          for (Running each : List.copyOf(checks.values())) {
+            Duration left = each.expiresAt == null ? usual : each.expiresAt.since(node.now());
+            if (left.compareTo(usual) < 0) {
+              shorter.merge(each.definition.serviceId(), left, CheckMonitor::min);
+            }
+            each.stop();
+          }
+          // The TTL of one of the node's own checks limits all its instances.
+          Duration limit = Objects.requireNonNullElse(shorter.remove(""), usual);
+          shorter.values().removeIf(each -> each.compareTo(limit) >= 0);
+          health.announceRestart(limit, shorter);
+          return true;
+        });
   }
 
   private static Duration min(Duration one, Duration other) {
@@ -444,12 +433,11 @@ final class CheckMonitor {
   }
 
   private void whileOpen(Runnable task) {
-    health.execute(
-        () -> {
-          if (!isClosed) {
-            task.run();
-          }
-        });
+    health.execute(() -> {
+      if (!isClosed) {
+        task.run();
+      }
+    });
   }
 
   @Nullable String latestOutput(String id) {
@@ -460,15 +448,14 @@ final class CheckMonitor {
   /// Applies a report to a TTL check. The result completes when this node's catalog shows it.
   CompletableFuture<Heartbeat> report(String id, Status status, String output) {
     var done = new CompletableFuture<Heartbeat>();
-    health.execute(
-        () -> {
-          try {
-            Heartbeat heartbeat = applyReport(id, status, output);
-            health.afterStep(() -> done.complete(heartbeat));
-          } catch (RegistryException | RuntimeException failure) {
-            done.completeExceptionally(failure);
-          }
-        });
+    health.execute(() -> {
+      try {
+        Heartbeat heartbeat = applyReport(id, status, output);
+        health.afterStep(() -> done.complete(heartbeat));
+      } catch (RegistryException | RuntimeException failure) {
+        done.completeExceptionally(failure);
+      }
+    });
     return done;
   }
 

@@ -106,13 +106,12 @@ public final class ForeignRows {
     }
     ActorId owner = target.node.owner();
     if (owner == null) {
-      return transact(
-          rows -> {
-            requireExternal(rows, host);
-            rows.deleteService(host, id);
-            rows.checksOf(host, id).forEach(row -> rows.deleteCheck(host, row.check().id()));
-            return List.of(CatalogKey.ofService(host, id));
-          });
+      return transact(rows -> {
+        requireExternal(rows, host);
+        rows.deleteService(host, id);
+        rows.checksOf(host, id).forEach(row -> rows.deleteCheck(host, row.check().id()));
+        return List.of(CatalogKey.ofService(host, id));
+      });
     }
     return target.service.origin() == Origin.FILE && isAlive(host)
         ? CompletableFuture.failedFuture(Registrations.definedInFile("service " + id, host))
@@ -166,11 +165,9 @@ public final class ForeignRows {
                   }
                   return List.of(CatalogKey.ofService(host, id));
                 })
-            .whenComplete(
-                (_, failure) -> {
-                  var _ =
-                      failure == null ? done.complete(null) : done.completeExceptionally(failure);
-                });
+            .whenComplete((_, failure) -> {
+              var _ = failure == null ? done.complete(null) : done.completeExceptionally(failure);
+            });
     return done.whenComplete((_, _) -> watch.close());
   }
 
@@ -191,31 +188,30 @@ public final class ForeignRows {
               Reason.INVALID,
               "node " + name + " already exists as " + namesake.name() + "; use that spelling"));
     }
-    return transactDurably(
-        rows -> {
-          if (service != null && checks.isEmpty() && overrideTags(rows, name, service)) {
-            return List.of(CatalogKey.ofService(name, service.id()));
-          }
-          NodeRow stored = requireExternal(rows, name);
-          var keys = new ArrayList<CatalogKey>();
-          var wanted = new NodeRow(host, null, "");
-          if (stored == null || (!keepNode && !stored.equals(wanted))) {
-            rows.put(wanted);
-            keys.add(CatalogKey.ofNode(name));
-          }
-          if (service != null) {
-            var row = new ServiceRow(service, Origin.EXTERNAL);
-            if (!row.equals(rows.service(name, service.id()))) {
-              rows.put(name, row);
-              keys.add(CatalogKey.ofService(name, service.id()));
-            }
-          }
-          for (Check check : checks) {
-            putExternalCheck(rows, name, check);
-            keys.add(CatalogKey.ofCheck(name, check.id()));
-          }
-          return keys;
-        });
+    return transactDurably(rows -> {
+      if (service != null && checks.isEmpty() && overrideTags(rows, name, service)) {
+        return List.of(CatalogKey.ofService(name, service.id()));
+      }
+      NodeRow stored = requireExternal(rows, name);
+      var keys = new ArrayList<CatalogKey>();
+      var wanted = new NodeRow(host, null, "");
+      if (stored == null || (!keepNode && !stored.equals(wanted))) {
+        rows.put(wanted);
+        keys.add(CatalogKey.ofNode(name));
+      }
+      if (service != null) {
+        var row = new ServiceRow(service, Origin.EXTERNAL);
+        if (!row.equals(rows.service(name, service.id()))) {
+          rows.put(name, row);
+          keys.add(CatalogKey.ofService(name, service.id()));
+        }
+      }
+      for (Check check : checks) {
+        putExternalCheck(rows, name, check);
+        keys.add(CatalogKey.ofCheck(name, check.id()));
+      }
+      return keys;
+    });
   }
 
   /// Writes only the tags of an instance whose owner allows that, and returns whether it does.
@@ -262,46 +258,43 @@ public final class ForeignRows {
   /// Stores the result of an external check, unless the check has been removed or redefined.
   public CompletableFuture<Void> updateExternalCheck(
       String host, Check probed, Status status, String output) {
-    return transact(
-        rows -> {
-          requireExternal(rows, host);
-          CheckRow stored = rows.check(host, probed.id());
-          if (stored != null && stored.check().definition().equals(probed.definition())) {
-            putExternalCheck(rows, host, stored.check().withState(status, output, 0));
-          }
-          return List.of(CatalogKey.ofCheck(host, probed.id()));
-        });
+    return transact(rows -> {
+      requireExternal(rows, host);
+      CheckRow stored = rows.check(host, probed.id());
+      if (stored != null && stored.check().definition().equals(probed.definition())) {
+        putExternalCheck(rows, host, stored.check().withState(status, output, 0));
+      }
+      return List.of(CatalogKey.ofCheck(host, probed.id()));
+    });
   }
 
   public CompletableFuture<Void> deregisterExternalCheck(String host, String id) {
-    return transactDurably(
-        rows -> {
-          requireExternal(rows, host);
-          if (rows.check(host, id) == null) {
-            throw new RegistryException(
-                Reason.NOT_FOUND, "node " + host + " has no check with the ID " + id);
-          }
-          rows.deleteCheck(host, id);
-          return List.of(CatalogKey.ofCheck(host, id));
-        });
+    return transactDurably(rows -> {
+      requireExternal(rows, host);
+      if (rows.check(host, id) == null) {
+        throw new RegistryException(
+            Reason.NOT_FOUND, "node " + host + " has no check with the ID " + id);
+      }
+      rows.deleteCheck(host, id);
+      return List.of(CatalogKey.ofCheck(host, id));
+    });
   }
 
   public CompletableFuture<Void> deregisterNode(String host) {
-    return transactDurably(
-        rows -> {
-          if (rows.node(host) == null) {
-            throw catalog.node(host) != null
-                ? imported("node " + host)
-                : new RegistryException(Reason.NOT_FOUND, "there is no node named " + host);
-          }
-          if (isAlive(host)) {
-            throw new RegistryException(
-                Reason.INVALID,
-                "node " + host + " is running and would write its rows again; stop it first");
-          }
-          rows.deleteNode(host);
-          return List.of(CatalogKey.ofNode(host));
-        });
+    return transactDurably(rows -> {
+      if (rows.node(host) == null) {
+        throw catalog.node(host) != null
+            ? imported("node " + host)
+            : new RegistryException(Reason.NOT_FOUND, "there is no node named " + host);
+      }
+      if (isAlive(host)) {
+        throw new RegistryException(
+            Reason.INVALID,
+            "node " + host + " is running and would write its rows again; stop it first");
+      }
+      rows.deleteNode(host);
+      return List.of(CatalogKey.ofNode(host));
+    });
   }
 
   /// Deletes the nodes that have been down for `age`, by the earliest time that a node has recorded. To
@@ -316,15 +309,14 @@ public final class ForeignRows {
     long now = node.unixMillis();
     var expired = new ArrayList<String>();
     var unrecorded = new TreeMap<String, Long>();
-    downSince.forEach(
-        (name, seenAt) -> {
-          Failure failure = failures.get(name);
-          if ((failure == null ? seenAt : failure.since()) <= now - age.toMillis()) {
-            expired.add(name);
-          } else if (failure == null && seenAt <= now - RECORD_AFTER.toMillis()) {
-            unrecorded.put(name, seenAt);
-          }
-        });
+    downSince.forEach((name, seenAt) -> {
+      Failure failure = failures.get(name);
+      if ((failure == null ? seenAt : failure.since()) <= now - age.toMillis()) {
+        expired.add(name);
+      } else if (failure == null && seenAt <= now - RECORD_AFTER.toMillis()) {
+        unrecorded.put(name, seenAt);
+      }
+    });
     if (expired.isEmpty() && unrecorded.isEmpty()
         || !removal.isDone()
         || membership.isIsolated()
@@ -351,15 +343,13 @@ public final class ForeignRows {
 
   private CompletableFuture<Void> removeFailedNode(String name) {
     return deregisterNode(name)
-        .whenComplete(
-            (_, problem) -> {
-              if (problem == null) {
-                LOG.log(Level.INFO, "removed a failed node from the catalog name={0}", name);
-              } else {
-                LOG.log(
-                    Level.DEBUG, "cannot remove a failed node reason={0}", problem.getMessage());
-              }
-            });
+        .whenComplete((_, problem) -> {
+          if (problem == null) {
+            LOG.log(Level.INFO, "removed a failed node from the catalog name={0}", name);
+          } else {
+            LOG.log(Level.DEBUG, "cannot remove a failed node reason={0}", problem.getMessage());
+          }
+        });
   }
 
   private boolean isFirstLiveNode() {
@@ -408,14 +398,13 @@ public final class ForeignRows {
     return node.store()
         .write(Publisher.WRITE_TIMEOUT, work)
         .thenCompose(loader::refresh)
-        .exceptionallyCompose(
-            failure -> {
-              Throwable cause = RowWriter.causeOf(failure);
-              return CompletableFuture.failedFuture(
-                  cause instanceof StoreException || cause instanceof SqliteException
-                      ? new RegistryException(
-                          Reason.UNAVAILABLE, "cannot write to the catalog: " + cause.getMessage())
-                      : cause);
-            });
+        .exceptionallyCompose(failure -> {
+          Throwable cause = RowWriter.causeOf(failure);
+          return CompletableFuture.failedFuture(
+              cause instanceof StoreException || cause instanceof SqliteException
+                  ? new RegistryException(
+                      Reason.UNAVAILABLE, "cannot write to the catalog: " + cause.getMessage())
+                  : cause);
+        });
   }
 }

@@ -189,14 +189,11 @@ public final class LocalRegistry implements AutoCloseable {
   /// @param eachSecond runs on the registry's queue, and must not block
   public void startPublishing(Runnable eachSecond) {
     var isRestoring = new AtomicBoolean();
-    worker.run(
-        () -> {
-          isRestoring.set(parts().registrations().needsRestore());
-          String name = catalog.localNode().name();
-          parts()
-              .registrations()
-              .startAnnouncing(parts().reader().read(rows -> rows.services(name)));
-        });
+    worker.run(() -> {
+      isRestoring.set(parts().registrations().needsRestore());
+      String name = catalog.localNode().name();
+      parts().registrations().startAnnouncing(parts().reader().read(rows -> rows.services(name)));
+    });
     health.announcePresence(false);
     monitor.startRepeating();
     loader.start(isRestoring.get());
@@ -206,13 +203,12 @@ public final class LocalRegistry implements AutoCloseable {
 
   /// Applies the limits and `removeAfter` of `next`, and a change to the catalog's local node.
   public void reconfigure(RegistrySettings next) {
-    worker.run(
-        () -> {
-          settings = next;
-          health.setUnsupervisedMax(next.unsupervisedMax());
-          parts().registrations().reconfigure(next);
-          requestFlush.run();
-        });
+    worker.run(() -> {
+      settings = next;
+      health.setUnsupervisedMax(next.unsupervisedMax());
+      parts().registrations().reconfigure(next);
+      requestFlush.run();
+    });
   }
 
   public RegistryCounters counters() {
@@ -376,11 +372,10 @@ public final class LocalRegistry implements AutoCloseable {
     var written = new CompletableFuture<Boolean>();
     Timer timer = worker.schedule(ANNOUNCED_WAIT, () -> written.complete(false));
     var _ =
-        written.whenComplete(
-            (_, _) -> {
-              timer.cancel();
-              done.complete(true);
-            });
+        written.whenComplete((_, _) -> {
+          timer.cancel();
+          done.complete(true);
+        });
     return written;
   }
 
@@ -437,14 +432,13 @@ public final class LocalRegistry implements AutoCloseable {
   @Override
   public void close() {
     syncQueue.close(() -> {});
-    worker.close(
-        () -> {
-          Parts current = parts;
-          if (current != null) {
-            current.registrations().close();
-            current.reader().close();
-          }
-        });
+    worker.close(() -> {
+      Parts current = parts;
+      if (current != null) {
+        current.registrations().close();
+        current.reader().close();
+      }
+    });
     loader.close();
     health.close();
     hosts.close();

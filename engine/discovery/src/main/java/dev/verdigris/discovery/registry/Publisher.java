@@ -307,10 +307,8 @@ final class Publisher {
     boolean isSwapped =
         rows.nodes().stream()
             .filter(each -> !each.node().name().equals(claimed))
-            .anyMatch(
-                each ->
-                    owner.equals(each.owner())
-                        || (hasPublished && node.actor().equals(each.owner())));
+            .anyMatch(each ->
+                owner.equals(each.owner()) || (hasPublished && node.actor().equals(each.owner())));
     return isSwapped || (isConflictOlderThan(ANNOUNCEMENT_WAIT) && !health.isAnnouncing(owner));
   }
 

@@ -99,10 +99,9 @@ final class Registrations implements AutoCloseable {
     resumeFrom(rows);
     apply(StoredRegistrations.read(file), 0);
     file.read(Kind.REGISTERED_AT)
-        .forEach(
-            (id, at) ->
-                services.computeIfPresent(
-                    id, (_, each) -> new Registered(each.row(), Long.parseLong(at))));
+        .forEach((id, at) ->
+            services.computeIfPresent(
+                id, (_, each) -> new Registered(each.row(), Long.parseLong(at))));
   }
 
   private void resumeFrom(List<CheckRow> rows) {
@@ -263,12 +262,11 @@ final class Registrations implements AutoCloseable {
   /// Stores the last reports of TTL checks, by ID, for the next start.
   void storeHeartbeats(Map<String, CheckMonitor.Heartbeat> heartbeats) {
     var entries = new ArrayList<Entry>();
-    heartbeats.forEach(
-        (id, each) -> {
-          if (checks.containsKey(id)) {
-            entries.add(new Entry(Kind.HEARTBEAT, id, each.format()));
-          }
-        });
+    heartbeats.forEach((id, each) -> {
+      if (checks.containsKey(id)) {
+        entries.add(new Entry(Kind.HEARTBEAT, id, each.format()));
+      }
+    });
     file.write(entries);
   }
 
@@ -293,25 +291,22 @@ final class Registrations implements AutoCloseable {
   ///     instances of that file, such as a maintenance, is then kept
   void replaceFiles(Definitions definitions, boolean areAllValid) throws RegistryException {
     Change change = new Change().add(definitions, Source.FILE);
-    services.forEach(
-        (id, each) -> {
-          if (each.row().origin() == Origin.FILE && !change.services.containsKey(id)) {
-            change.removedServices.add(id);
-          }
-        });
-    checks.forEach(
-        (id, each) -> {
-          String serviceId = each.definition.serviceId();
-          boolean isOrphan =
-              !serviceId.isEmpty()
-                  && !change.services.containsKey(serviceId)
-                  && (!services.containsKey(serviceId)
-                      || change.removedServices.contains(serviceId));
-          if (!change.checks.containsKey(id)
-              && (each.source == Source.FILE || (isOrphan && areAllValid))) {
-            change.removedChecks.add(id);
-          }
-        });
+    services.forEach((id, each) -> {
+      if (each.row().origin() == Origin.FILE && !change.services.containsKey(id)) {
+        change.removedServices.add(id);
+      }
+    });
+    checks.forEach((id, each) -> {
+      String serviceId = each.definition.serviceId();
+      boolean isOrphan =
+          !serviceId.isEmpty()
+              && !change.services.containsKey(serviceId)
+              && (!services.containsKey(serviceId) || change.removedServices.contains(serviceId));
+      if (!change.checks.containsKey(id)
+          && (each.source == Source.FILE || (isOrphan && areAllValid))) {
+        change.removedChecks.add(id);
+      }
+    });
     continueMirrored(change);
     requireCapacity(change);
     commit(change, 0);
@@ -421,29 +416,27 @@ final class Registrations implements AutoCloseable {
       entries.add(StoredRegistrations.entry(running(id).definition, running(id).source, false));
       entries.add(new Entry(Kind.HEARTBEAT, id, null));
     }
-    change.services.forEach(
-        (id, row) -> {
-          if (registeredAtMillis != 0) {
-            entries.add(new Entry(Kind.REGISTERED_AT, id, Long.toString(registeredAtMillis)));
-          }
-          Registered existing = services.get(id);
-          if (existing == null ? row.origin() == Origin.API : !existing.row().equals(row)) {
-            entries.add(
-                row.origin() == Origin.API
-                    ? StoredRegistrations.entry(row.service())
-                    : new Entry(Kind.SERVICE, id, null));
-          }
-        });
-    change.checks.forEach(
-        (id, check) -> {
-          CheckMonitor.Running existing = checks.get(id);
-          if (existing != null && !isSame(existing, check)) {
-            entries.add(StoredRegistrations.entry(existing.definition, existing.source, false));
-          }
-          if (check.source() != Source.FILE && (existing == null || !isSame(existing, check))) {
-            entries.add(StoredRegistrations.entry(check.definition(), check.source(), true));
-          }
-        });
+    change.services.forEach((id, row) -> {
+      if (registeredAtMillis != 0) {
+        entries.add(new Entry(Kind.REGISTERED_AT, id, Long.toString(registeredAtMillis)));
+      }
+      Registered existing = services.get(id);
+      if (existing == null ? row.origin() == Origin.API : !existing.row().equals(row)) {
+        entries.add(
+            row.origin() == Origin.API
+                ? StoredRegistrations.entry(row.service())
+                : new Entry(Kind.SERVICE, id, null));
+      }
+    });
+    change.checks.forEach((id, check) -> {
+      CheckMonitor.Running existing = checks.get(id);
+      if (existing != null && !isSame(existing, check)) {
+        entries.add(StoredRegistrations.entry(existing.definition, existing.source, false));
+      }
+      if (check.source() != Source.FILE && (existing == null || !isSame(existing, check))) {
+        entries.add(StoredRegistrations.entry(check.definition(), check.source(), true));
+      }
+    });
     file.write(entries);
     apply(change, registeredAtMillis);
   }
@@ -475,29 +468,25 @@ final class Registrations implements AutoCloseable {
       }
     }
     var moved = new LinkedHashSet<String>();
-    change.services.forEach(
-        (id, row) -> {
-          Registered before = services.put(id, new Registered(row, registeredAtMillis));
-          if (before != null
-              && before.row().service().endpointHash() != row.service().endpointHash()) {
-            moved.add(id);
-          }
-          if (before != null
-              && row.service().extras().enableTagOverride()
-              && !before.row().service().tags().equals(row.service().tags())) {
-            retagged.add(id);
-          }
-          if (isAnnouncing && (before == null || moved.contains(id))) {
-            monitor.announceRegistration(id, row.service(), before != null);
-          }
-          onChange.accept(CatalogKey.ofService(node, id));
-        });
+    change.services.forEach((id, row) -> {
+      Registered before = services.put(id, new Registered(row, registeredAtMillis));
+      if (before != null && before.row().service().endpointHash() != row.service().endpointHash()) {
+        moved.add(id);
+      }
+      if (before != null
+          && row.service().extras().enableTagOverride()
+          && !before.row().service().tags().equals(row.service().tags())) {
+        retagged.add(id);
+      }
+      if (isAnnouncing && (before == null || moved.contains(id))) {
+        monitor.announceRegistration(id, row.service(), before != null);
+      }
+      onChange.accept(CatalogKey.ofService(node, id));
+    });
     moved.forEach(id -> restartProbes(id, change));
-    change.checks.forEach(
-        (id, check) ->
-            startCheck(
-                check,
-                change.initialStatuses.getOrDefault(id, check.definition().initialStatus())));
+    change.checks.forEach((id, check) ->
+        startCheck(
+            check, change.initialStatuses.getOrDefault(id, check.definition().initialStatus())));
     counters.services = services.size();
     counters.checks = checks.size();
   }

@@ -138,17 +138,15 @@ final class RowWriter {
         synced
             .thenCompose(_ -> publisher.write(plan))
             .thenCompose(_ -> loader.refresh(plan.keys()))
-            .thenCompose(
-                _ ->
-                    hasDownChanged
-                        ? node.store().replaceLocalRows(LocalTable.DOWN_NODES, toRows(down))
-                        : CompletableFuture.completedFuture(true))
-            .whenComplete(
-                (_, problem) ->
-                    worker.execute(
-                        problem == null
-                            ? () -> onWritten(plan, down, callers)
-                            : () -> onFailed(causeOf(problem), callers)));
+            .thenCompose(_ ->
+                hasDownChanged
+                    ? node.store().replaceLocalRows(LocalTable.DOWN_NODES, toRows(down))
+                    : CompletableFuture.completedFuture(true))
+            .whenComplete((_, problem) ->
+                worker.execute(
+                    problem == null
+                        ? () -> onWritten(plan, down, callers)
+                        : () -> onFailed(causeOf(problem), callers)));
   }
 
   private static List<List<@Nullable Object>> toRows(Map<String, Long> sinceMillis) {

@@ -40,11 +40,10 @@ class MemoryCatalogTest {
 
   @BeforeEach
   void addInstances() {
-    catalog.edit(
-        edit ->
-            edit.putNode(catalog.localNode())
-                .putService("a", Service.of("1", "Web", "10.0.0.9", 80))
-                .putService("a", Service.of("2", "db", "", 5432)));
+    catalog.edit(edit ->
+        edit.putNode(catalog.localNode())
+            .putService("a", Service.of("1", "Web", "10.0.0.9", 80))
+            .putService("a", Service.of("2", "db", "", 5432)));
     catalog.markReady();
   }
 
@@ -98,13 +97,10 @@ class MemoryCatalogTest {
 
   @Test
   void failOpenServiceReturnsCriticalInstancesExceptThoseInMaintenance() {
-    catalog.edit(
-        edit ->
-            edit.putService(
-                    "a", Service.of("3", "web", "", 81).withMeta(Map.of("fail_open", "true")))
-                .putCheck(
-                    "a", Check.of(Check.SERVICE_MAINTENANCE_PREFIX + "1", "1", Status.CRITICAL))
-                .setOwnerStatus("a", OwnerStatus.FAILED));
+    catalog.edit(edit ->
+        edit.putService("a", Service.of("3", "web", "", 81).withMeta(Map.of("fail_open", "true")))
+            .putCheck("a", Check.of(Check.SERVICE_MAINTENANCE_PREFIX + "1", "1", Status.CRITICAL))
+            .setOwnerStatus("a", OwnerStatus.FAILED));
 
     assertThat(catalog.service("web").available("dc1", false))
         .extracting(each -> each.service().id())
@@ -168,12 +164,11 @@ class MemoryCatalogTest {
               .toList());
     }
 
-    expected.forEach(
-        (view, instances) -> {
-          assertThat(view.instances()).isEqualTo(instances);
-          assertThat(view.available("dc1", true))
-              .isEqualTo(instances.stream().filter(i -> i.status() == Status.PASSING).toList());
-        });
+    expected.forEach((view, instances) -> {
+      assertThat(view.instances()).isEqualTo(instances);
+      assertThat(view.available("dc1", true))
+          .isEqualTo(instances.stream().filter(i -> i.status() == Status.PASSING).toList());
+    });
   }
 
   @Test
@@ -201,10 +196,9 @@ class MemoryCatalogTest {
   @Test
   void addressKeepsItsNamesUntilTheirLastInstancesAreRemoved() {
     InetAddress address = InetAddress.ofLiteral("10.0.0.9");
-    catalog.edit(
-        edit ->
-            edit.putService("a", Service.of("3", "api", "10.0.0.9", 81))
-                .putService("a", Service.of("4", "Web", "10.0.0.9", 82)));
+    catalog.edit(edit ->
+        edit.putService("a", Service.of("3", "api", "10.0.0.9", 81))
+            .putService("a", Service.of("4", "Web", "10.0.0.9", 82)));
 
     catalog.edit(edit -> edit.removeService("a", "1"));
     assertThat(catalog.serviceNamesAt(address)).containsExactly("Web", "api");
@@ -252,10 +246,9 @@ class MemoryCatalogTest {
   @Test
   void deregistrationHidesAStuckRowWithoutEndButYieldsToARowThatIsWrittenMuchLater() {
     Service db = Service.of("2", "db", "", 5432);
-    catalog.edit(
-        edit ->
-            edit.putAnnounced("a", new HealthEntry.Registration("2", false, 0), false)
-                .putService("a", db));
+    catalog.edit(edit ->
+        edit.putAnnounced("a", new HealthEntry.Registration("2", false, 0), false)
+            .putService("a", db));
     for (int i = 0; i < 5; i++) {
       catalog.edit(edit -> edit.ageAnnounced("a"));
     }

@@ -22,11 +22,10 @@ class RankingTest {
       new MemoryCatalog(Node.of("a", "10.0.0.1"), () -> 1, Throwable::printStackTrace);
 
   private Instance add(String node, Service service, NodeLiveness liveness, Verdict verdict) {
-    catalog.edit(
-        edit ->
-            edit.putNode(Node.of(node, "10.0.0.2"))
-                .putService(node, service)
-                .setOwnerStatus(node, new OwnerStatus(liveness, Map.of(service.id(), verdict))));
+    catalog.edit(edit ->
+        edit.putNode(Node.of(node, "10.0.0.2"))
+            .putService(node, service)
+            .setOwnerStatus(node, new OwnerStatus(liveness, Map.of(service.id(), verdict))));
     return Objects.requireNonNull(catalog.instance(node, service.id()));
   }
 

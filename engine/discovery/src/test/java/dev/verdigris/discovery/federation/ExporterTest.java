@@ -120,10 +120,9 @@ class ExporterTest {
   void exportsOnlyChosenServicesOfTheOwnDatacenter() {
     register(Service.of("1", "DB-main", "", 80));
     register(Service.of("2", "webmail", "", 80));
-    catalog.edit(
-        edit ->
-            edit.putNode(new Node("far", "far", "10.9.0.1", "dc2", Map.of(), Map.of()))
-                .putService("far", Service.of("3", "db-far", "", 80)));
+    catalog.edit(edit ->
+        edit.putNode(new Node("far", "far", "10.9.0.1", "dc2", Map.of(), Map.of()))
+            .putService("far", Service.of("3", "db-far", "", 80)));
 
     assertThat(update()).containsExactly("db-main");
   }

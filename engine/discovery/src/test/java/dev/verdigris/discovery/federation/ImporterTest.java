@@ -79,10 +79,9 @@ class ImporterTest implements Importer.Host {
 
   private static void put(MemoryCatalog catalog, Service service, Status status) {
     String node = catalog.localNode().name();
-    catalog.edit(
-        edit ->
-            edit.putService(node, service)
-                .putCheck(node, Check.of(service.id(), service.id(), status)));
+    catalog.edit(edit ->
+        edit.putService(node, service)
+            .putCheck(node, Check.of(service.id(), service.id(), status)));
   }
 
   private static Service web(String id, String... meta) {

@@ -17,18 +17,13 @@ final class MemoryStore implements RegionStore {
   Set<String> apply(Exporter.Changes changes) {
     changes
         .summaries()
-        .forEach(
-            (name, row) ->
-                summaries.compute(name, (_, _) -> row.equals(Summary.ABSENT) ? null : row));
+        .forEach((name, row) ->
+            summaries.compute(name, (_, _) -> row.equals(Summary.ABSENT) ? null : row));
     changes
         .details()
-        .forEach(
-            (name, rows) ->
-                rows.forEach(
-                    (item, row) ->
-                        details
-                            .computeIfAbsent(name, _ -> new TreeMap<>())
-                            .compute(item, (_, _) -> row)));
+        .forEach((name, rows) ->
+            rows.forEach((item, row) ->
+                details.computeIfAbsent(name, _ -> new TreeMap<>()).compute(item, (_, _) -> row)));
     var changed = new TreeSet<>(changes.summaries().keySet());
     changed.addAll(changes.details().keySet());
     return changed;

@@ -54,13 +54,12 @@ final class Aggregates {
 
   private static boolean find(Node node, boolean window) {
     var found = new boolean[1];
-    node.walk(
-        child -> {
-          found[0] |=
-              child instanceof Expression.Call call
-                  && (window ? call.over() != null : isAggregate(call));
-          return !found[0] && !(child instanceof Select);
-        });
+    node.walk(child -> {
+      found[0] |=
+          child instanceof Expression.Call call
+              && (window ? call.over() != null : isAggregate(call));
+      return !found[0] && !(child instanceof Select);
+    });
     return found[0];
   }
 
@@ -74,14 +73,12 @@ final class Aggregates {
       case "group_concat", "string_agg", "json_group_array", "json_group_object" ->
           !call.distinct()
               && arguments.stream()
-                  .allMatch(
-                      argument ->
-                          argument instanceof Expression.Literal
-                              || call.orderBy().stream()
-                                  .anyMatch(
-                                      term ->
-                                          term.expression().equals(argument)
-                                              && equality.isExact(argument)));
+                  .allMatch(argument ->
+                      argument instanceof Expression.Literal
+                          || call.orderBy().stream()
+                              .anyMatch(term ->
+                                  term.expression().equals(argument)
+                                      && equality.isExact(argument)));
       default -> false;
     };
   }

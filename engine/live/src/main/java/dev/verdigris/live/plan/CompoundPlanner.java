@@ -53,12 +53,11 @@ final class CompoundPlanner {
     }
     List<List<Expression>> identities =
         cores.stream()
-            .map(
-                core ->
-                    core.distinct()
-                        ? CorePlanner.cells(core)
-                        : CorePlanner.identity(
-                            new Select(core), QueryBlock.of(core, query.tables()).getFirst()))
+            .map(core ->
+                core.distinct()
+                    ? CorePlanner.cells(core)
+                    : CorePlanner.identity(
+                        new Select(core), QueryBlock.of(core, query.tables()).getFirst()))
             .toList();
     int width = 1 + identities.stream().mapToInt(List::size).max().orElse(0);
     var builder = new PlanBuilder();
@@ -80,12 +79,9 @@ final class CompoundPlanner {
             .withArms(
                 planners.stream()
                     .skip(1)
-                    .map(
-                        planner ->
-                            new Select.Arm(
-                                Select.SetOperator.UNION_ALL,
-                                planner.result().core(),
-                                Span.SYNTHETIC))
+                    .map(planner ->
+                        new Select.Arm(
+                            Select.SetOperator.UNION_ALL, planner.result().core(), Span.SYNTHETIC))
                     .toList())
             .withOrderBy(CorePlanner.shifted(select.orderBy(), width));
     return new Plan.Keyed(
@@ -139,9 +135,8 @@ final class CompoundPlanner {
       if (!core.groupBy().isEmpty()
           || core.having() != null
           || core.columns().stream()
-              .anyMatch(
-                  column ->
-                      Aggregates.containsAggregate(column) || Aggregates.containsWindow(column))) {
+              .anyMatch(column ->
+                  Aggregates.containsAggregate(column) || Aggregates.containsWindow(column))) {
         return "an arm of the compound query uses an aggregate or window function";
       }
     }
@@ -161,12 +156,11 @@ final class CompoundPlanner {
     return new Select(restrictToOneRow(cores.getFirst()))
         .withArms(
             select.arms().stream()
-                .map(
-                    arm ->
-                        new Select.Arm(
-                            arm.operator(),
-                            restrictToOneRow((Select.Plain) arm.core()),
-                            Span.SYNTHETIC))
+                .map(arm ->
+                    new Select.Arm(
+                        arm.operator(),
+                        restrictToOneRow((Select.Plain) arm.core()),
+                        Span.SYNTHETIC))
                 .toList());
   }
 

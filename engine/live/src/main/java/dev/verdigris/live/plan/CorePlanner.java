@@ -37,10 +37,9 @@ final class CorePlanner {
     this.builder = builder;
     this.dependencies =
         blocks.stream()
-            .map(
-                block ->
-                    DependencyAnalyzer.of(
-                        block, computed(core, select.orderBy()), routing.columns(), query))
+            .map(block ->
+                DependencyAnalyzer.of(
+                    block, computed(core, select.orderBy()), routing.columns(), query))
             .toList();
   }
 
@@ -313,10 +312,9 @@ final class CorePlanner {
   /// Adjusts `ORDER BY` column numbers for `by` columns that were inserted in front.
   static List<OrderTerm> shifted(List<OrderTerm> terms, int by) {
     return terms.stream()
-        .map(
-            term ->
-                new OrderTerm(
-                    shifted(term.expression(), by), term.descending(), term.nulls(), term.span()))
+        .map(term ->
+            new OrderTerm(
+                shifted(term.expression(), by), term.descending(), term.nulls(), term.span()))
         .toList();
   }
 

@@ -134,12 +134,10 @@ final class EqualityAnalysis {
 
   private static boolean hasCollation(Node node) {
     var found = new boolean[1];
-    node.walk(
-        child -> {
-          found[0] |=
-              child instanceof Expression.Collate collate && !collate.collation().is("BINARY");
-          return !found[0] && !(child instanceof Select);
-        });
+    node.walk(child -> {
+      found[0] |= child instanceof Expression.Collate collate && !collate.collation().is("BINARY");
+      return !found[0] && !(child instanceof Select);
+    });
     return found[0];
   }
 

@@ -33,11 +33,10 @@ final class InSubqueryRewriter extends Rewriter {
     return rest.withWhere(
         Terms.all(
             Terms.conjuncts(plain.where()).stream()
-                .map(
-                    condition ->
-                        condition instanceof Expression.InSelect in && !in.not()
-                            ? correlate(in, true)
-                            : expression(condition))
+                .map(condition ->
+                    condition instanceof Expression.InSelect in && !in.not()
+                        ? correlate(in, true)
+                        : expression(condition))
                 .toList()));
   }
 

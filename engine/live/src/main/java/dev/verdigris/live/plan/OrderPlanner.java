@@ -34,13 +34,12 @@ final class OrderPlanner {
     query.select().arms().forEach(arm -> cores.add(plain(arm.core())));
     query
         .select()
-        .walk(
-            node -> {
-              if (node instanceof Source.Subselect(var select, var alias, _) && alias != null) {
-                subqueries.put(alias.text(), select);
-              }
-              return true;
-            });
+        .walk(node -> {
+          if (node instanceof Source.Subselect(var select, var alias, _) && alias != null) {
+            subqueries.put(alias.text(), select);
+          }
+          return true;
+        });
   }
 
   /// @throws NotIncrementalException if the values of a row do not determine its place

@@ -57,10 +57,9 @@ final class PlanBuilder {
     return IntStream.range(0, newIndexes.length)
         .filter(i -> newIndexes[i] >= 0)
         .mapToObj(partitions::get)
-        .map(
-            partition ->
-                new ResultPartition(
-                    partition.keyColumns, simplify(partition.onward, newIndexes), partition.rows))
+        .map(partition ->
+            new ResultPartition(
+                partition.keyColumns, simplify(partition.onward, newIndexes), partition.rows))
         .toList();
   }
 
@@ -68,15 +67,14 @@ final class PlanBuilder {
     return probes.stream()
         .flatMap(this::skipPassThrough)
         .distinct()
-        .<Probe>map(
-            probe ->
-                switch (probe) {
-                  case Probe.SameKey(int partition, var range) ->
-                      new Probe.SameKey(newIndexes[partition], range);
-                  case Probe.Always(int partition) -> new Probe.Always(newIndexes[partition]);
-                  case Probe.Lookup(String sql, int partition, boolean keepsKey) ->
-                      new Probe.Lookup(sql, newIndexes[partition], keepsKey);
-                })
+        .<Probe>map(probe ->
+            switch (probe) {
+              case Probe.SameKey(int partition, var range) ->
+                  new Probe.SameKey(newIndexes[partition], range);
+              case Probe.Always(int partition) -> new Probe.Always(newIndexes[partition]);
+              case Probe.Lookup(String sql, int partition, boolean keepsKey) ->
+                  new Probe.Lookup(sql, newIndexes[partition], keepsKey);
+            })
         .toList();
   }
 

@@ -52,12 +52,11 @@ public final class Planner {
   private static Plan withOrder(Plan plan, RowOrder order) {
     List<ResultPartition> partitions =
         plan.partitions().stream()
-            .map(
-                one ->
-                    one.rows() == null
-                        ? one
-                        : new ResultPartition(
-                            one.keyColumns(), one.onward(), one.rows().withOrder(order)))
+            .map(one ->
+                one.rows() == null
+                    ? one
+                    : new ResultPartition(
+                        one.keyColumns(), one.onward(), one.rows().withOrder(order)))
             .toList();
     RowQuery all = plan.all().withOrder(order);
     return switch (plan) {
@@ -77,12 +76,11 @@ public final class Planner {
             plan.tableProbes().values().stream().flatMap(List::stream),
             plan.partitions().stream().flatMap(partition -> partition.onward().stream()));
     Stream<String> lookups =
-        probes.<String>mapMulti(
-            (probe, into) -> {
-              if (probe instanceof Probe.Lookup(String lookup, _, _)) {
-                into.accept(lookup);
-              }
-            });
+        probes.<String>mapMulti((probe, into) -> {
+          if (probe instanceof Probe.Lookup(String lookup, _, _)) {
+            into.accept(lookup);
+          }
+        });
     Stream<String> rows =
         plan instanceof Plan.Full
             ? Stream.of()

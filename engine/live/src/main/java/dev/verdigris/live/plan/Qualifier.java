@@ -126,11 +126,10 @@ final class Qualifier extends Rewriter {
     Expression where = plain.where() == null ? null : expression(plain.where());
     List<Expression> groupBy =
         plain.groupBy().stream()
-            .map(
-                term ->
-                    ordinal(term) > 0 && ordinal(term) <= columns.size()
-                        ? ((ResultColumn.Single) columns.get(ordinal(term) - 1)).expression()
-                        : expression(term))
+            .map(term ->
+                ordinal(term) > 0 && ordinal(term) <= columns.size()
+                    ? ((ResultColumn.Single) columns.get(ordinal(term) - 1)).expression()
+                    : expression(term))
             .toList();
     Expression having = plain.having() == null ? null : expression(plain.having());
     return new Select.Plain(
@@ -378,13 +377,12 @@ final class Qualifier extends Rewriter {
   /// assigns it to that outer query.
   private void rejectOuterAggregate(Expression.Call aggregate) {
     var uses = new ArrayList<ColumnUse>();
-    aggregate.walk(
-        node -> {
-          if (node instanceof Expression.Column column && names.column(column) != null) {
-            uses.add(names.column(column));
-          }
-          return !(node instanceof Select);
-        });
+    aggregate.walk(node -> {
+      if (node instanceof Expression.Column column && names.column(column) != null) {
+        uses.add(names.column(column));
+      }
+      return !(node instanceof Select);
+    });
     if (!uses.isEmpty() && uses.stream().allMatch(ColumnUse::correlated)) {
       throw new NotIncrementalException("a subquery contains an aggregate of an outer query");
     }

@@ -145,9 +145,8 @@ record QueryBlock(List<FromItem> items, List<Expression> where) {
         || !plain.groupBy().isEmpty()
         || plain.having() != null
         || plain.columns().stream()
-            .anyMatch(
-                column ->
-                    Aggregates.containsAggregate(column) || Aggregates.containsWindow(column));
+            .anyMatch(column ->
+                Aggregates.containsAggregate(column) || Aggregates.containsWindow(column));
   }
 
   /// Converts each `LEFT JOIN` to an inner join if a condition rejects its NULL-extended rows

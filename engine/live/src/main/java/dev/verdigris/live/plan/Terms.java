@@ -48,13 +48,12 @@ final class Terms {
   static Set<String> sources(Node... nodes) {
     var found = new LinkedHashSet<String>();
     for (Node node : nodes) {
-      node.walk(
-          child -> {
-            if (child instanceof Expression.Column column && column.table() != null) {
-              found.add(column.table().text());
-            }
-            return true;
-          });
+      node.walk(child -> {
+        if (child instanceof Expression.Column column && column.table() != null) {
+          found.add(column.table().text());
+        }
+        return true;
+      });
     }
     return found;
   }
@@ -68,11 +67,10 @@ final class Terms {
 
   static boolean hasSubquery(Node node) {
     var found = new boolean[1];
-    node.walk(
-        child -> {
-          found[0] |= child instanceof Select;
-          return !found[0];
-        });
+    node.walk(child -> {
+      found[0] |= child instanceof Select;
+      return !found[0];
+    });
     return found[0];
   }
 

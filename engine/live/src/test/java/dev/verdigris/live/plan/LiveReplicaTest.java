@@ -57,15 +57,13 @@ class LiveReplicaTest {
       assertThat(one.digest()).isEqualTo(other.digest());
       clients
           .values()
-          .forEach(
-              results ->
-                  results.forEach(
-                      (sql, client) -> {
-                        client.consume();
-                        assertThat(client.rows())
-                            .as(sql)
-                            .containsExactlyInAnyOrderElementsOf(TestStores.select(one, sql));
-                      }));
+          .forEach(results ->
+              results.forEach((sql, client) -> {
+                client.consume();
+                assertThat(client.rows())
+                    .as(sql)
+                    .containsExactlyInAnyOrderElementsOf(TestStores.select(one, sql));
+              }));
       Map<String, String> last = lastUpdates(updates);
       for (String id : TestStores.select(one, "SELECT id FROM items")) {
         assertThat(last.remove(id)).as("the last event for %s", id).isEqualTo("update");
@@ -97,12 +95,11 @@ class LiveReplicaTest {
         var random = new Random(i);
         Store store = i % 2 == 0 ? one : other;
         writers.add(
-            threads.submit(
-                () -> {
-                  for (int written = 0; written < TRANSACTIONS; written++) {
-                    store.transact(Deadline.NONE, session -> session.execute(statement(random)));
-                  }
-                }));
+            threads.submit(() -> {
+              for (int written = 0; written < TRANSACTIONS; written++) {
+                store.transact(Deadline.NONE, session -> session.execute(statement(random)));
+              }
+            }));
       }
       while (!writers.stream().allMatch(Future::isDone)) {
         TestStores.replicate(one, other);
@@ -140,11 +137,10 @@ class LiveReplicaTest {
     while (lines != null) {
       new String(lines, StandardCharsets.UTF_8)
           .lines()
-          .forEach(
-              line -> {
-                String[] words = line.split("[\"\\[\\]]+"); // {"notify":["update",[7]]}
-                last.put("[" + words[5] + "]", words[3]);
-              });
+          .forEach(line -> {
+            String[] words = line.split("[\"\\[\\]]+"); // {"notify":["update",[7]]}
+            last.put("[" + words[5] + "]", words[3]);
+          });
       lines = updates.next(() -> {});
     }
     return last;

@@ -89,13 +89,12 @@ class LiveRestartsTest {
       written.set(true);
       writer.get();
       live.awaitPublished();
-      clients.forEach(
-          (sql, client) -> {
-            client.consume();
-            assertThat(client.rows())
-                .as("seed %d: %s", seed, sql)
-                .containsExactlyInAnyOrderElementsOf(nodes.select(sql));
-          });
+      clients.forEach((sql, client) -> {
+        client.consume();
+        assertThat(client.rows())
+            .as("seed %d: %s", seed, sql)
+            .containsExactlyInAnyOrderElementsOf(nodes.select(sql));
+      });
       live.close();
     }
   }

@@ -73,20 +73,18 @@ class LiveResultsTest {
           nodes.push();
         }
         live.awaitPublished();
-        clients.forEach(
-            (sql, client) -> {
-              client.consume();
-              assertThat(client.rows())
-                  .as("%s%n%s", sql, history)
-                  .containsExactlyInAnyOrderElementsOf(nodes.select(sql));
-            });
+        clients.forEach((sql, client) -> {
+          client.consume();
+          assertThat(client.rows())
+              .as("%s%n%s", sql, history)
+              .containsExactlyInAnyOrderElementsOf(nodes.select(sql));
+        });
       }
-      clients.forEach(
-          (sql, client) -> {
-            ClientResult lateSubscriber = subscribe(live, sql);
-            assertThat(lateSubscriber.rowsById()).as(sql).isEqualTo(client.rowsById());
-            assertThat(lateSubscriber.lastChange()).as(sql).isEqualTo(client.lastChange());
-          });
+      clients.forEach((sql, client) -> {
+        ClientResult lateSubscriber = subscribe(live, sql);
+        assertThat(lateSubscriber.rowsById()).as(sql).isEqualTo(client.rowsById());
+        assertThat(lateSubscriber.lastChange()).as(sql).isEqualTo(client.lastChange());
+      });
     }
   }
 

@@ -89,13 +89,12 @@ class OrderedResultsTest {
       }
       List<Subscribers> all =
           Stream.concat(INCREMENTAL.stream(), REEVALUATED.stream())
-              .map(
-                  sql ->
-                      new Subscribers(
-                          sql,
-                          subscribe(live, sql, new Start.InBatches(new Start.Rows())),
-                          new HashMap<>(),
-                          new ClientResult(subscribe(live, sql, new Start.Rows()).events())))
+              .map(sql ->
+                  new Subscribers(
+                      sql,
+                      subscribe(live, sql, new Start.InBatches(new Start.Rows())),
+                      new HashMap<>(),
+                      new ClientResult(subscribe(live, sql, new Start.Rows()).events())))
               .toList();
       for (int i = 0; i < 20; i++) {
         live.awaitPublished();
@@ -107,10 +106,9 @@ class OrderedResultsTest {
                 "DELETE FROM t WHERE id = " + random.nextInt(80)));
       }
       assertThat(all)
-          .filteredOn(
-              query ->
-                  Objects.requireNonNull(live.info(query.sorted().id())).strategy()
-                      == LiveInfo.Strategy.KEYED)
+          .filteredOn(query ->
+              Objects.requireNonNull(live.info(query.sorted().id())).strategy()
+                  == LiveInfo.Strategy.KEYED)
           .extracting(Subscribers::sql)
           .isEqualTo(INCREMENTAL);
     }

@@ -34,11 +34,10 @@ final class PlanRun {
     var keys = new ArrayList<Set<List<SqlValue>>>();
     plan.partitions().forEach(_ -> keys.add(new HashSet<>()));
     plan.tableProbes()
-        .forEach(
-            (table, probes) ->
-                touched
-                    .getOrDefault(table, Set.of())
-                    .forEach(key -> probes.forEach(probe -> runProbe(probe, key, keys))));
+        .forEach((table, probes) ->
+            touched
+                .getOrDefault(table, Set.of())
+                .forEach(key -> probes.forEach(probe -> runProbe(probe, key, keys))));
     Map<List<SqlValue>, List<SqlValue>> old = new HashMap<>();
     Map<List<SqlValue>, List<SqlValue>> current = new HashMap<>();
     var difference = new HashMap<List<SqlValue>, Integer>();

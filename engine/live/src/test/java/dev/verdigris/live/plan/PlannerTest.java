@@ -96,9 +96,8 @@ class PlannerTest {
   private static Map<List<SqlValue>, Integer> cellsOf(
       Map<List<SqlValue>, Integer> rows, RowQuery all) {
     var cells = new HashMap<List<SqlValue>, Integer>();
-    rows.forEach(
-        (row, count) ->
-            cells.merge(row.subList(all.identityColumns(), row.size()), count, Integer::sum));
+    rows.forEach((row, count) ->
+        cells.merge(row.subList(all.identityColumns(), row.size()), count, Integer::sum));
     cells.values().removeIf(count -> count == 0);
     return cells;
   }
@@ -107,11 +106,10 @@ class PlannerTest {
     var rows = new HashMap<String, Set<List<SqlValue>>>();
     schema
         .tables()
-        .forEach(
-            table ->
-                rows.put(
-                    table.name(),
-                    new HashSet<>(PlanRun.select(db, "SELECT * FROM " + table.name(), List.of()))));
+        .forEach(table ->
+            rows.put(
+                table.name(),
+                new HashSet<>(PlanRun.select(db, "SELECT * FROM " + table.name(), List.of()))));
     return rows;
   }
 

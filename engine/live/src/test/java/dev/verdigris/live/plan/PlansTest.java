@@ -113,12 +113,11 @@ class PlansTest {
             .plan();
     assertThat(plan.tableProbes().get("item"))
         .singleElement()
-        .satisfies(
-            probe -> {
-              ResultPartition partition = plan.partitions().get(probe.partition());
-              assertThat(partition.keyColumns()).isEqualTo(2); // The region and the owner.
-              assertThat(partition.rows()).isNotNull();
-            });
+        .satisfies(probe -> {
+          ResultPartition partition = plan.partitions().get(probe.partition());
+          assertThat(partition.keyColumns()).isEqualTo(2); // The region and the owner.
+          assertThat(partition.rows()).isNotNull();
+        });
   }
 
   @ParameterizedTest

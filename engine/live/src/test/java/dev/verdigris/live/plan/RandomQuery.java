@@ -289,11 +289,10 @@ final class RandomQuery {
   private String equality(List<Value> some, List<Value> others) {
     List<String> pairs =
         some.stream()
-            .flatMap(
-                one ->
-                    others.stream()
-                        .filter(other -> other.kind() == one.kind())
-                        .map(other -> one.sql() + " = " + other.sql()))
+            .flatMap(one ->
+                others.stream()
+                    .filter(other -> other.kind() == one.kind())
+                    .map(other -> one.sql() + " = " + other.sql()))
             .toList();
     return pairs.isEmpty() ? pick(some).sql() + " = " + pick(others).sql() : pick(pairs);
   }

@@ -34,11 +34,10 @@ final class TwoNodes implements AutoCloseable {
   }
 
   void writeOnPeer(List<String> statements) {
-    peer.transact(
-        session -> {
-          statements.forEach(session::execute);
-          return 0;
-        });
+    peer.transact(session -> {
+      statements.forEach(session::execute);
+      return 0;
+    });
   }
 
   /// Applies the peer's writes to this node.

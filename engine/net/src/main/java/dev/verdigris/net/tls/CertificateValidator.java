@@ -83,13 +83,12 @@ public final class CertificateValidator {
         () -> trustManager.checkServerTrusted(chain(identity.server()), ANY_CIPHER));
     CertificateNames.of(identity.server().certificate())
         .mismatch(advertised)
-        .ifPresent(
-            reason ->
-                problems.add(
-                    "gossip.tls.cert_file: peers connect to "
-                        + IpText.of(advertised)
-                        + ", but "
-                        + reason));
+        .ifPresent(reason ->
+            problems.add(
+                "gossip.tls.cert_file: peers connect to "
+                    + IpText.of(advertised)
+                    + ", but "
+                    + reason));
     Credentials client = identity.client();
     if (client != null) {
       addProblem(

@@ -73,10 +73,9 @@ public record Credentials(PrivateKey key, List<X509Certificate> chain) {
   List<X509Certificate> leafAndIssuer() {
     X509Certificate leaf = certificate();
     return chain.stream()
-        .filter(
-            each ->
-                each.equals(leaf)
-                    || each.getSubjectX500Principal().equals(leaf.getIssuerX500Principal()))
+        .filter(each ->
+            each.equals(leaf)
+                || each.getSubjectX500Principal().equals(leaf.getIssuerX500Principal()))
         .toList();
   }
 

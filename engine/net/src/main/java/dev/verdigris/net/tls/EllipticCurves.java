@@ -22,8 +22,7 @@ final class EllipticCurves {
     return Optional.ofNullable(curve)
         .map(known -> known.getG().multiply(key.getS()).normalize())
         .filter(point -> !point.isInfinity())
-        .map(
-            point ->
-                new ECPoint(point.getXCoord().toBigInteger(), point.getYCoord().toBigInteger()));
+        .map(point ->
+            new ECPoint(point.getXCoord().toBigInteger(), point.getYCoord().toBigInteger()));
   }
 }

@@ -128,11 +128,10 @@ public record Revocations(List<RevocationList> lists) {
     for (RevocationList list : lists) {
       List<X509Certificate> matchingIssuers =
           authorities.stream()
-              .filter(
-                  authority ->
-                      authority
-                          .getSubjectX500Principal()
-                          .equals(list.content().getIssuerX500Principal()))
+              .filter(authority ->
+                  authority
+                      .getSubjectX500Principal()
+                      .equals(list.content().getIssuerX500Principal()))
               .toList();
       if (list.nodeId() == null
           && !matchingIssuers.isEmpty()

@@ -144,14 +144,13 @@ class RevocationsTest {
     Path list = file("list.pem", authority.revoke(null, stolen.chain(), now));
 
     for (Revocations revocations : List.of(Revocations.NONE, Revocations.load(List.of(list)))) {
-      cases.forEach(
-          (reason, client) ->
-              assertThatThrownBy(() -> validate(List.of(root), revocations, client.chain()))
-                  .isInstanceOfSatisfying(
-                      CertificateException.class,
-                      rejection ->
-                          assertThat(CertificateValidator.describeRejection(rejection, now))
-                              .startsWith(reason)));
+      cases.forEach((reason, client) ->
+          assertThatThrownBy(() -> validate(List.of(root), revocations, client.chain()))
+              .isInstanceOfSatisfying(
+                  CertificateException.class,
+                  rejection ->
+                      assertThat(CertificateValidator.describeRejection(rejection, now))
+                          .startsWith(reason)));
     }
   }
 

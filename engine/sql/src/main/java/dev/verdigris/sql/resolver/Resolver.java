@@ -398,18 +398,17 @@ public final class Resolver {
     for (VisibleSource visible : scope.matchingSources(table, _ -> true)) {
       visible
           .columns()
-          .forEach(
-              (folded, name) -> {
-                if (table != null || !visible.merged().contains(folded)) {
-                  var column =
-                      new Expression.Column(
-                          null, qualifier(visible, folded, table, scope), Name.of(name));
+          .forEach((folded, name) -> {
+            if (table != null || !visible.merged().contains(folded)) {
+              var column =
+                  new Expression.Column(
+                      null, qualifier(visible, folded, table, scope), Name.of(name));
 
-                  columns.put(column, new ColumnUse(List.of(visible.source()), name, false));
-                  expanded.add(new ResultColumn.Single(column, null));
-                  names.add(name);
-                }
-              });
+              columns.put(column, new ColumnUse(List.of(visible.source()), name, false));
+              expanded.add(new ResultColumn.Single(column, null));
+              names.add(name);
+            }
+          });
     }
     if (names.size() > COLUMNS_MAX) {
       throw new MalformedSqlException(

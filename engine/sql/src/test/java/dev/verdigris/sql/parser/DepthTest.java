@@ -72,15 +72,14 @@ class DepthTest {
       times -= 10;
     }
     String sql = pattern.nestedSql(times);
-    inSmallStack(
-        () -> {
-          Select select = Sql.parseSelect(sql);
-          assertThat(new Rewriter().select(select).sql()).isEqualTo(select.sql());
-          var nodes = new ArrayList<Node>();
-          select.walk(nodes::add);
-          assertThat(nodes).hasSizeGreaterThan(1);
-          Resolver.resolve(select, (_, _) -> null);
-        });
+    inSmallStack(() -> {
+      Select select = Sql.parseSelect(sql);
+      assertThat(new Rewriter().select(select).sql()).isEqualTo(select.sql());
+      var nodes = new ArrayList<Node>();
+      select.walk(nodes::add);
+      assertThat(nodes).hasSizeGreaterThan(1);
+      Resolver.resolve(select, (_, _) -> null);
+    });
     inStack(
         Sql.STACK_BYTES,
         () -> {

@@ -42,13 +42,12 @@ class ResolverTest {
   /// that the view reads.
   private static Set<String> readsOfSqlite(String sql) {
     var reads = new TreeSet<String>();
-    CONNECTION.authorizer(
-        (action, table, column, _, view) -> {
-          if (action.name().equals("READ") && !"adults".equals(view) && !"".equals(column)) {
-            reads.add(table + "." + ("ROWID".equals(column) ? "rowid" : column));
-          }
-          return Verdict.ALLOW;
-        });
+    CONNECTION.authorizer((action, table, column, _, view) -> {
+      if (action.name().equals("READ") && !"adults".equals(view) && !"".equals(column)) {
+        reads.add(table + "." + ("ROWID".equals(column) ? "rowid" : column));
+      }
+      return Verdict.ALLOW;
+    });
     try {
       CONNECTION.prepare(sql).close();
     } finally {
@@ -149,22 +148,19 @@ class ResolverTest {
     Select select = Sql.parseSelect(sql);
     Resolution resolution = Resolver.resolve(select, CATALOG);
     var columns = new ArrayList<String>();
-    select.walk(
-        node -> {
-          if (node instanceof Expression.Column column) {
-            ColumnUse use = resolution.column(column);
-            columns.add(
-                use == null
-                    ? column.sql()
-                    : (use.correlated() ? "^" : "")
-                        + use.sources().stream()
-                            .map(ResolverTest::exposedName)
-                            .collect(joining("+"))
-                        + "."
-                        + use.name());
-          }
-          return true;
-        });
+    select.walk(node -> {
+      if (node instanceof Expression.Column column) {
+        ColumnUse use = resolution.column(column);
+        columns.add(
+            use == null
+                ? column.sql()
+                : (use.correlated() ? "^" : "")
+                    + use.sources().stream().map(ResolverTest::exposedName).collect(joining("+"))
+                    + "."
+                    + use.name());
+      }
+      return true;
+    });
     return columns;
   }
 

@@ -91,17 +91,15 @@ public final class ClientStatements {
       return cached;
     }
     var usage = new TableUsage();
-    authorizer.runUnchecked(
-        () -> {
-          connection.refreshSchema();
-          return true;
-        });
+    authorizer.runUnchecked(() -> {
+      connection.refreshSchema();
+      return true;
+    });
     authorizer.recordInto(usage, () -> connection.prepare(sql).close());
-    authorizer.runUnchecked(
-        () -> {
-          usage.resolve(connection, sql);
-          return true;
-        });
+    authorizer.runUnchecked(() -> {
+      usage.resolve(connection, sql);
+      return true;
+    });
     if (isCommitted && sql.length() <= CACHED_SQL_CHARS_MAX) {
       usages.put(sql, usage);
       if (usages.size() > CACHED_USAGES_MAX) {

@@ -212,15 +212,14 @@ final class TableUsage {
     }
     try {
       Sql.parse(sql)
-          .walk(
-              node -> {
-                if (node instanceof Source.Table table) {
-                  reported.add(table.name().text());
-                } else if (node instanceof Source.Function function) {
-                  reported.add(function.name().text());
-                }
-                return true;
-              });
+          .walk(node -> {
+            if (node instanceof Source.Table table) {
+              reported.add(table.name().text());
+            } else if (node instanceof Source.Function function) {
+              reported.add(function.name().text());
+            }
+            return true;
+          });
     } catch (MalformedSqlException | StackOverflowError _) {
       requireAllTables("a statement whose tables cannot be determined");
     }

@@ -72,10 +72,9 @@ final class BlameReader {
   /// Finds a client's table, ignoring case as SQL does.
   static @Nullable ReplicatedTable findTable(Tables tables, String name) {
     return tables.present().stream()
-        .filter(
-            table ->
-                !Names.isInternal(name)
-                    && Names.lowerAscii(table.name()).equals(Names.lowerAscii(name)))
+        .filter(table ->
+            !Names.isInternal(name)
+                && Names.lowerAscii(table.name()).equals(Names.lowerAscii(name)))
         .findFirst()
         .orElse(null);
   }

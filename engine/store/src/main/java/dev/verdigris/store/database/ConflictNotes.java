@@ -158,11 +158,10 @@ final class ConflictNotes {
 
   private static String text(List<SqlValue> values) {
     return values.stream()
-        .map(
-            value ->
-                value instanceof SqlValue.Text(var utf8)
-                    ? "'" + new String(utf8, StandardCharsets.UTF_8) + "'"
-                    : value.toString())
+        .map(value ->
+            value instanceof SqlValue.Text(var utf8)
+                ? "'" + new String(utf8, StandardCharsets.UTF_8) + "'"
+                : value.toString())
         .collect(Collectors.joining(", "));
   }
 }

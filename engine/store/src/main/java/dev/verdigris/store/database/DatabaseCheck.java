@@ -31,16 +31,15 @@ public final class DatabaseCheck {
         connection -> {
           try (var sql = new EngineSql(connection)) {
             return SchemaView.readFailures(sql).entrySet().stream()
-                .map(
-                    table ->
-                        new Finding(
-                            Finding.Part.SCHEMA,
-                            table.getKey(),
-                            null,
-                            null,
-                            null,
-                            "the data is intact, but the cluster's definition cannot be applied: "
-                                + table.getValue()))
+                .map(table ->
+                    new Finding(
+                        Finding.Part.SCHEMA,
+                        table.getKey(),
+                        null,
+                        null,
+                        null,
+                        "the data is intact, but the cluster's definition cannot be applied: "
+                            + table.getValue()))
                 .toList();
           }
         });

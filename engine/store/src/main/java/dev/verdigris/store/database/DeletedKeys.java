@@ -80,14 +80,11 @@ public final class DeletedKeys {
         WHERE key BETWEEN ?1 AND ?1 || x'ff' AND key NOT IN (SELECT key FROM %s) ORDER BY 2, 1
         """
             .formatted(NAME, DeletedKeyTable.KV);
-    return reads.readInternal(
-        reader ->
-            reader
-                .connection()
-                .query(query, prefix)
-                .map(
-                    row ->
-                        new Entry(row.requireText(0), Instant.ofEpochSecond(row.columnLong(1)))));
+    return reads.readInternal(reader ->
+        reader
+            .connection()
+            .query(query, prefix)
+            .map(row -> new Entry(row.requireText(0), Instant.ofEpochSecond(row.columnLong(1)))));
   }
 
   /// Returns the time of the oldest entry if the record is at its size limit. Other keys that were
@@ -95,13 +92,12 @@ public final class DeletedKeys {
   public Optional<Instant> oldestTimeIfFull() {
     String query =
         "SELECT min(deleted_at) FROM %s HAVING sum(%s) > ?1".formatted(NAME, ENTRY_BYTES);
-    return reads.readInternal(
-        reader ->
-            Optional.ofNullable(
-                reader
-                    .connection()
-                    .query(query, FULL_BYTES_MIN)
-                    .first(row -> Instant.ofEpochSecond(row.columnLong(0)))));
+    return reads.readInternal(reader ->
+        Optional.ofNullable(
+            reader
+                .connection()
+                .query(query, FULL_BYTES_MIN)
+                .first(row -> Instant.ofEpochSecond(row.columnLong(0)))));
   }
 
   /// Writes keys again in one replicated transaction, unless they exist.

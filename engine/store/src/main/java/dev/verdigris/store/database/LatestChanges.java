@@ -44,10 +44,9 @@ public final class LatestChanges {
         "SELECT site, version FROM __vg_log"
             + " GROUP BY site, version ORDER BY max(ts) DESC LIMIT ?1";
     return sql.query(query, limit)
-        .map(
-            row ->
-                new Need.Whole(
-                    sites.actor(row.columnLong(0)),
-                    VersionRange.of(row.columnLong(1), row.columnLong(1))));
+        .map(row ->
+            new Need.Whole(
+                sites.actor(row.columnLong(0)),
+                VersionRange.of(row.columnLong(1), row.columnLong(1))));
   }
 }

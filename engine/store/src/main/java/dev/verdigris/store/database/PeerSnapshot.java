@@ -160,11 +160,8 @@ public final class PeerSnapshot {
         .forEach(name -> objects.add(new LocalObject("VIEW", name)));
     // Virtual tables come first, because their shadow tables can only be dropped with them.
     names(connection, "type = 'table' ORDER BY rootpage > 0").stream()
-        .filter(
-            name ->
-                !Names.isInternal(name)
-                    && !replicated.contains(name)
-                    && !name.startsWith("sqlite_"))
+        .filter(name ->
+            !Names.isInternal(name) && !replicated.contains(name) && !name.startsWith("sqlite_"))
         .forEach(name -> objects.add(new LocalObject("TABLE", name)));
     return objects;
   }
@@ -172,10 +169,9 @@ public final class PeerSnapshot {
   private static void dropLocalObjects(EngineSql sql, Tables tables) {
     sql.connection().exec("PRAGMA secure_delete = ON"); // Dropped data must not reach the peer.
     localObjects(sql.connection(), tables)
-        .forEach(
-            object ->
-                sql.connection()
-                    .exec("DROP " + object.type + " IF EXISTS " + Names.quoted(object.name)));
+        .forEach(object ->
+            sql.connection()
+                .exec("DROP " + object.type + " IF EXISTS " + Names.quoted(object.name)));
   }
 
   private static List<String> names(Connection connection, String condition) {

@@ -50,13 +50,12 @@ public final class ProtectedRecords {
   static boolean update(
       LocalSession session, String space, Consumer<SortedMap<String, String>> edit) {
     ((WriteSession) session)
-        .writeProtected(
-            connection -> {
-              SortedMap<String, String> before = read(connection, space);
-              var after = new TreeMap<>(before);
-              edit.accept(after);
-              writeDifference(connection, space, before, after);
-            });
+        .writeProtected(connection -> {
+          SortedMap<String, String> before = read(connection, space);
+          var after = new TreeMap<>(before);
+          edit.accept(after);
+          writeDifference(connection, space, before, after);
+        });
     return true;
   }
 
@@ -105,12 +104,11 @@ public final class ProtectedRecords {
       }
     }
     try (Statement statement = connection.prepare(upsert)) {
-      after.forEach(
-          (name, value) -> {
-            if (!value.equals(before.get(name))) {
-              statement.bindText(1, space).bindText(2, name).bindText(3, value).run();
-            }
-          });
+      after.forEach((name, value) -> {
+        if (!value.equals(before.get(name))) {
+          statement.bindText(1, space).bindText(2, name).bindText(3, value).run();
+        }
+      });
     }
   }
 }

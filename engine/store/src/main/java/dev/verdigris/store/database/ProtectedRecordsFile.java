@@ -51,11 +51,10 @@ public final class ProtectedRecordsFile {
           Map<ActorId, ActorVersions> applied = new VersionVectorTables(sql, new Sites(sql)).load();
           return before.entrySet().stream()
               .filter(each -> !each.getValue().equals(now.get(each.getKey())))
-              .filter(
-                  each ->
-                      applied
-                          .getOrDefault(each.getValue().actor(), ActorVersions.EMPTY)
-                          .contains(each.getValue().version()))
+              .filter(each ->
+                  applied
+                      .getOrDefault(each.getValue().actor(), ActorVersions.EMPTY)
+                      .contains(each.getValue().version()))
               .map(Map.Entry::getKey)
               .collect(Collectors.toSet());
         });

@@ -76,12 +76,10 @@ final class RecoveredTable {
     this.selectCurrentRow = new TableSql(current).selectRowAndClock();
     if (isDropped) {
       SchemaView.readLastColumnNames(backupSql, backup.identity())
-          .forEach(
-              (identity, name) ->
-                  matchColumns(
-                      (from, to) ->
-                          backup.columnIdentity(from).equals(identity)
-                              && name.equalsIgnoreCase(current.columns().get(to))));
+          .forEach((identity, name) ->
+              matchColumns((from, to) ->
+                  backup.columnIdentity(from).equals(identity)
+                      && name.equalsIgnoreCase(current.columns().get(to))));
     } else if (backup.identity().equals(current.identity())) {
       matchColumns((from, to) -> backup.columnIdentity(from).equals(current.columnIdentity(to)));
     }
@@ -145,19 +143,18 @@ final class RecoveredTable {
     return candidates.stream()
         .filter(table -> table.identity().equals(identity))
         .findAny()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "the backup has no rows of a dropped table '%s' with as many key columns as table '%s'; it has such rows of: %s"
-                        .formatted(
-                            identity,
-                            current.name(),
-                            candidates.isEmpty()
-                                ? "no table"
-                                : candidates.stream()
-                                    .map(ReplicatedTable::identity)
-                                    .sorted()
-                                    .collect(Collectors.joining(", ")))));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "the backup has no rows of a dropped table '%s' with as many key columns as table '%s'; it has such rows of: %s"
+                    .formatted(
+                        identity,
+                        current.name(),
+                        candidates.isEmpty()
+                            ? "no table"
+                            : candidates.stream()
+                                .map(ReplicatedTable::identity)
+                                .sorted()
+                                .collect(Collectors.joining(", ")))));
   }
 
   private void matchColumns(BiPredicate<Integer, Integer> isSame) {
@@ -235,13 +232,12 @@ final class RecoveredTable {
   private static String condition(String where) {
     try {
       Expression condition = Sql.parseExpression(where);
-      condition.walk(
-          node -> {
-            if (node instanceof Expression.Parameter) {
-              throw invalidCondition(where, "it has a parameter");
-            }
-            return true;
-          });
+      condition.walk(node -> {
+        if (node instanceof Expression.Parameter) {
+          throw invalidCondition(where, "it has a parameter");
+        }
+        return true;
+      });
       return condition.sql();
     } catch (MalformedSqlException e) {
       throw invalidCondition(where, String.valueOf(e.getMessage()));
@@ -265,9 +261,8 @@ final class RecoveredTable {
     Map<Integer, SqlValue> now = read(currentSql, current, selectCurrentRow, key);
     var differing = new BitSet();
     backupValues(key)
-        .forEach(
-            (column, value) ->
-                differing.set(column, now == null || !value.equals(now.get(column))));
+        .forEach((column, value) ->
+            differing.set(column, now == null || !value.equals(now.get(column))));
     return now != null && differing.isEmpty() ? null : differing;
   }
 
@@ -281,12 +276,11 @@ final class RecoveredTable {
               + " has no clock; use another backup");
     }
     var values = new TreeMap<Integer, SqlValue>();
-    sourceColumns.forEach(
-        (to, from) -> {
-          if (row.containsKey(from)) {
-            values.put(to, row.get(from));
-          }
-        });
+    sourceColumns.forEach((to, from) -> {
+      if (row.containsKey(from)) {
+        values.put(to, row.get(from));
+      }
+    });
     return values;
   }
 

@@ -176,18 +176,17 @@ final class RecoveryWriter {
   private void requireParents(LocalSession session, ForeignKey foreignKey) {
     try (Statement row =
         session.prepare(new TableSql(current).selectOfRow(foreignKey.violation()))) {
-      differences.forEach(
-          difference -> {
-            requireRunning.run();
-            if (KeyBinder.bind(row, difference.key()).step() && row.columnLong(0) != 0) {
-              throw rejection(
-                  difference.key(),
-                  "it references a missing row of table '"
-                      + foreignKey.parent()
-                      + "'; recover that row first");
-            }
-            row.reset();
-          });
+      differences.forEach(difference -> {
+        requireRunning.run();
+        if (KeyBinder.bind(row, difference.key()).step() && row.columnLong(0) != 0) {
+          throw rejection(
+              difference.key(),
+              "it references a missing row of table '"
+                  + foreignKey.parent()
+                  + "'; recover that row first");
+        }
+        row.reset();
+      });
     }
   }
 

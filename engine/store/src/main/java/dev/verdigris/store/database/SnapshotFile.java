@@ -332,15 +332,14 @@ public final class SnapshotFile {
               int keys = each.keys().size();
               var clock = new ClockRow();
               sql.query(new TableSql(each).selectAll())
-                  .forEach(
-                      row -> {
-                        clock.read(each, row, keys);
-                        if (clock.cells().isPresent(id)) {
-                          values.put(
-                              SqlValues.read(row, 0, keys),
-                              SqlValues.read(row, keys + ClockRow.COLUMNS + id));
-                        }
-                      });
+                  .forEach(row -> {
+                    clock.read(each, row, keys);
+                    if (clock.cells().isPresent(id)) {
+                      values.put(
+                          SqlValues.read(row, 0, keys),
+                          SqlValues.read(row, keys + ClockRow.COLUMNS + id));
+                    }
+                  });
             }
           }
           return values;

@@ -599,11 +599,10 @@ public final class Store
   @Override
   public void reconfigure(StoreConfig config) {
     WalPolicy wal = WalPolicy.of(config.walThresholdBytes());
-    writer.call(
-        replica -> {
-          replica.storage().reconfigure(writerConfig(config), wal.restartBytes());
-          return true;
-        });
+    writer.call(replica -> {
+      replica.storage().reconfigure(writerConfig(config), wal.restartBytes());
+      return true;
+    });
     checkpointer.setPolicy(wal);
     tombstoneGc.setConfig(config.reaper());
     reads.reconfigure(config);

@@ -145,14 +145,13 @@ public final class TableRecovery {
         });
     var writer = new RecoveryWriter(table, differences, this::requireRunning);
     try {
-      target.transact(
-          session -> {
-            writer.write(session);
-            if (request.isDryRun()) {
-              throw new DryRunEnd();
-            }
-            return true;
-          });
+      target.transact(session -> {
+        writer.write(session);
+        if (request.isDryRun()) {
+          throw new DryRunEnd();
+        }
+        return true;
+      });
     } catch (DryRunEnd _) {
       // The transaction has been rolled back.
     }

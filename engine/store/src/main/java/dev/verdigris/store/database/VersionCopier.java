@@ -52,14 +52,12 @@ final class VersionCopier {
     ProvisionalState both = incomplete.plus(carriedOver);
     save(both);
     var whole = new TreeMap<ActorId, RangeSet>();
-    available.forEach(
-        (actor, versions) -> {
-          copy(actor, versions);
-          RangeSet stored = versions.completeVersions().minus(contested(actor));
-          whole.put(
-              actor,
-              actor.equals(previousActor) ? stored : carriedOver.settledAmong(actor, stored));
-        });
+    available.forEach((actor, versions) -> {
+      copy(actor, versions);
+      RangeSet stored = versions.completeVersions().minus(contested(actor));
+      whole.put(
+          actor, actor.equals(previousActor) ? stored : carriedOver.settledAmong(actor, stored));
+    });
     save(both.minus(Dependencies.of(whole)));
   }
 

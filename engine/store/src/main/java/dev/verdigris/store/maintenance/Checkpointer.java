@@ -174,20 +174,19 @@ public final class Checkpointer implements AutoCloseable {
     List<ReaderActivity.Job> blockers = longReaders(now);
     Duration wait = blockers.isEmpty() ? READER_TIMEOUT : Duration.ZERO;
     boolean restarted =
-        writer.call(
-            replica -> {
-              boolean completed =
-                  replica
-                      .storage()
-                      .checkpoint(
-                          overThreshold ? Checkpoint.Mode.TRUNCATE : Checkpoint.Mode.RESTART, wait);
-              if (completed) {
-                walFrames = 0;
-                copiedFrames = 0;
-                passiveAtFrames = PASSIVE_FRAMES;
-              }
-              return completed;
-            });
+        writer.call(replica -> {
+          boolean completed =
+              replica
+                  .storage()
+                  .checkpoint(
+                      overThreshold ? Checkpoint.Mode.TRUNCATE : Checkpoint.Mode.RESTART, wait);
+          if (completed) {
+            walFrames = 0;
+            copiedFrames = 0;
+            passiveAtFrames = PASSIVE_FRAMES;
+          }
+          return completed;
+        });
     if (restarted) {
       restarts.increment();
       reported.clear();

@@ -94,14 +94,13 @@ public final class LogPruningTask implements AutoCloseable {
       Connections.releaseMemoryAndSchema(connection);
     }
     if (finished || !found.isEmpty()) {
-      writer.call(
-          replica -> {
-            replica.storage().pruneLog(found);
-            if (finished) {
-              replica.storage().saveLogBytesKept(keptBytes);
-            }
-            return true;
-          });
+      writer.call(replica -> {
+        replica.storage().pruneLog(found);
+        if (finished) {
+          replica.storage().saveLogBytesKept(keptBytes);
+        }
+        return true;
+      });
     }
     prunedBytes.add(found.prunedBytes());
     return Math.min(maxWaitNanos, PAUSE_FACTOR * (System.nanoTime() - started));

@@ -127,11 +127,10 @@ public final class MaintenanceThread implements AutoCloseable {
   private void expireDiscardedWritesIfDue() {
     if (System.nanoTime() - lastExpiryNanos >= EXPIRY_INTERVAL_NANOS) {
       lastExpiryNanos = System.nanoTime();
-      writer.call(
-          replica -> {
-            replica.expireDiscardedWrites();
-            return true;
-          });
+      writer.call(replica -> {
+        replica.expireDiscardedWrites();
+        return true;
+      });
     }
   }
 
@@ -147,20 +146,19 @@ public final class MaintenanceThread implements AutoCloseable {
                 && disk.space().freeBytes() < PROBE_BELOW_FREE_BYTES;
     if (disk.takeSuspicion() || due) {
       lastProbeNanos = now;
-      writer.call(
-          replica -> {
-            try {
-              replica.storage().probeDisk();
-              disk.commitSucceeded();
-              return true;
-            } catch (SqliteException failure) {
-              if (!failure.isDiskError()) {
-                throw failure;
-              }
-              disk.commitFailed(failure);
-              return false;
-            }
-          });
+      writer.call(replica -> {
+        try {
+          replica.storage().probeDisk();
+          disk.commitSucceeded();
+          return true;
+        } catch (SqliteException failure) {
+          if (!failure.isDiskError()) {
+            throw failure;
+          }
+          disk.commitFailed(failure);
+          return false;
+        }
+      });
     }
   }
 

@@ -81,15 +81,14 @@ public final class OnlineVacuum implements Vacuum {
   @Override
   public Outcome run() {
     Outcome outcome =
-        writer.call(
-            replica -> {
-              try {
-                deleteCopy(file);
-                return replace(replica.connection());
-              } finally {
-                deleteCopy(file);
-              }
-            });
+        writer.call(replica -> {
+          try {
+            deleteCopy(file);
+            return replace(replica.connection());
+          } finally {
+            deleteCopy(file);
+          }
+        });
     return outcome instanceof Outcome.Done done
         ? new Outcome.Done(done.bytesBefore(), done.bytesAfter(), done.writersWaited(), truncate())
         : outcome;

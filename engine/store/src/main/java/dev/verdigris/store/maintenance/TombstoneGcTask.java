@@ -189,12 +189,11 @@ public final class TombstoneGcTask implements AutoCloseable {
     Reaper.Marks found = marks;
     marks = Reaper.Marks.NONE;
     if (!found.horizon().isEmpty()) {
-      writer.call(
-          replica -> {
-            replica.tombstones().mark(found);
-            onHorizonRaised.accept(found.horizon());
-            return true;
-          });
+      writer.call(replica -> {
+        replica.tombstones().mark(found);
+        onHorizonRaised.accept(found.horizon());
+        return true;
+      });
     }
   }
 

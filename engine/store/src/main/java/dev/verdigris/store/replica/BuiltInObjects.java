@@ -54,21 +54,20 @@ public final class BuiltInObjects {
           "cannot create the built-in view " + name + ": rename the table or view of that name");
     }
     TransactionManager transactions = replica.transactions();
-    transactions.inTransaction(
-        () -> {
-          createTables(connection);
-          if (existing != null && existing.endsWith(SqlNames.PREVIOUS_HOSTS)) {
-            connection.exec("DELETE FROM " + SqlNames.HOSTS);
-            connection.exec(
-                "INSERT INTO %s SELECT *, NULL, NULL FROM %s"
-                    .formatted(SqlNames.HOSTS, SqlNames.PREVIOUS_HOSTS));
-          }
-          connection.exec("DROP VIEW IF EXISTS " + SqlNames.quoted(name));
-          if (wanted != null) {
-            connection.exec(wanted);
-          }
-          transactions.recordSchemaChange();
-        });
+    transactions.inTransaction(() -> {
+      createTables(connection);
+      if (existing != null && existing.endsWith(SqlNames.PREVIOUS_HOSTS)) {
+        connection.exec("DELETE FROM " + SqlNames.HOSTS);
+        connection.exec(
+            "INSERT INTO %s SELECT *, NULL, NULL FROM %s"
+                .formatted(SqlNames.HOSTS, SqlNames.PREVIOUS_HOSTS));
+      }
+      connection.exec("DROP VIEW IF EXISTS " + SqlNames.quoted(name));
+      if (wanted != null) {
+        connection.exec(wanted);
+      }
+      transactions.recordSchemaChange();
+    });
   }
 
   private static void createTables(Connection connection) {
@@ -84,25 +83,24 @@ public final class BuiltInObjects {
     TransactionManager transactions = replica.transactions();
     var changed = new TreeMap<String, @Nullable List<@Nullable Object>>();
     rows.forEach(row -> changed.put(String.valueOf(row.getFirst()), row));
-    transactions.inTransaction(
-        () -> {
-          try (Statement stored = connection.prepare("SELECT * FROM " + table.tableName())) {
-            while (stored.step()) {
-              if (!changed.remove(stored.requireText(0), valuesOf(stored))) {
-                changed.putIfAbsent(stored.requireText(0), null);
-              }
-            }
+    transactions.inTransaction(() -> {
+      try (Statement stored = connection.prepare("SELECT * FROM " + table.tableName())) {
+        while (stored.step()) {
+          if (!changed.remove(stored.requireText(0), valuesOf(stored))) {
+            changed.putIfAbsent(stored.requireText(0), null);
           }
-          changed.forEach((name, row) -> write(connection, table, name, row));
-          if (table == LocalTable.HOSTS) {
-            changed.forEach((name, row) -> copyHost(connection, name, row));
-          }
-          transactions.recordLocalRows(
-              changed.keySet().stream()
-                  .map(name -> PackedKey.pack(List.of(SqlValue.of(name))))
-                  .map(key -> new RowKey(table.tableName(), key))
-                  .toList());
-        });
+        }
+      }
+      changed.forEach((name, row) -> write(connection, table, name, row));
+      if (table == LocalTable.HOSTS) {
+        changed.forEach((name, row) -> copyHost(connection, name, row));
+      }
+      transactions.recordLocalRows(
+          changed.keySet().stream()
+              .map(name -> PackedKey.pack(List.of(SqlValue.of(name))))
+              .map(key -> new RowKey(table.tableName(), key))
+              .toList());
+    });
   }
 
   private static void copyHost(

@@ -57,11 +57,10 @@ record ChangeReport(List<String> tables, Consumer<ChangedRows> listener) {
   private static String text(PackedKey key) {
     try {
       return key.unpack().stream()
-          .map(
-              each ->
-                  each instanceof SqlValue.Text text
-                      ? new String(text.utf8(), StandardCharsets.UTF_8)
-                      : "?")
+          .map(each ->
+              each instanceof SqlValue.Text text
+                  ? new String(text.utf8(), StandardCharsets.UTF_8)
+                  : "?")
           .collect(Collectors.joining("/"));
     } catch (MalformedMessageException _) {
       throw new InvariantViolationError("the key of a written row cannot be unpacked");

@@ -78,16 +78,15 @@ public final class ConstraintActions {
   private @Nullable Commit runInTransaction(List<PendingAction> actions, boolean checkEachRow) {
     try {
       return localWrites
-          .transact(
-              session -> {
-                if (!actions.stream().allMatch(PendingAction::isOnLocalWrite)) {
-                  // The rows' writer must also list them as discarded.
-                  engine.replacedWrites().claimNothing();
-                }
-                actions.forEach(row -> runAction(session, row, checkEachRow));
-                connection.checkDeferredForeignKeys();
-                return true;
-              })
+          .transact(session -> {
+            if (!actions.stream().allMatch(PendingAction::isOnLocalWrite)) {
+              // The rows' writer must also list them as discarded.
+              engine.replacedWrites().claimNothing();
+            }
+            actions.forEach(row -> runAction(session, row, checkEachRow));
+            connection.checkDeferredForeignKeys();
+            return true;
+          })
           .commit();
     } catch (SqliteException e) {
       if (checkEachRow || !e.isConstraint()) {

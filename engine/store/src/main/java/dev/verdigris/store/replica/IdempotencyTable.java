@@ -44,10 +44,8 @@ public final class IdempotencyTable {
             + NAME
             + " WHERE user = ?1 AND key = ?2 AND created > ?3";
     return sql.query(query, key.user(), key.text(), now - IdempotencyKeys.RETENTION.toSeconds())
-        .first(
-            row ->
-                new IdempotencyKeys.Entry(
-                    row.requireText(0), row.requireText(1), row.columnText(2)));
+        .first(row ->
+            new IdempotencyKeys.Entry(row.requireText(0), row.requireText(1), row.columnText(2)));
   }
 
   /// @param now in Unix seconds

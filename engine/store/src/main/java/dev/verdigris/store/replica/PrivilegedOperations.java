@@ -65,13 +65,12 @@ final class PrivilegedOperations {
 
   void rollbackTo(String savepoint) {
     rebuilds.onRollback();
-    runUnrestricted(
-        () -> {
-          engine.rollbackTo(savepoint);
-          if (authorizer.hasSchemaChange()) {
-            engine.onSchemaRollback();
-          }
-        });
+    runUnrestricted(() -> {
+      engine.rollbackTo(savepoint);
+      if (authorizer.hasSchemaChange()) {
+        engine.onSchemaRollback();
+      }
+    });
   }
 
   void release(String savepoint) {
@@ -151,20 +150,19 @@ final class PrivilegedOperations {
   /// See [WriteSession#writeProtected].
   void writeProtected(Consumer<Connection> work) {
     rebuilds.keepLastDrop();
-    runUnrestricted(
-        () -> {
-          Connection connection = engine.sql().connection();
-          if (!ProtectedTable.isPresent(engine.tables())) {
-            authorizer.recordSchemaChange();
-            engine.writeClocksImmediately();
-            SchemaManager.createProtectedTable(engine);
-            engine.refresh();
-            engine.reconcileTriggers();
-            connection.clearStatementCache();
-          }
-          authorizer.recordProtectedChange();
-          work.accept(connection);
-        });
+    runUnrestricted(() -> {
+      Connection connection = engine.sql().connection();
+      if (!ProtectedTable.isPresent(engine.tables())) {
+        authorizer.recordSchemaChange();
+        engine.writeClocksImmediately();
+        SchemaManager.createProtectedTable(engine);
+        engine.refresh();
+        engine.reconcileTriggers();
+        connection.clearStatementCache();
+      }
+      authorizer.recordProtectedChange();
+      work.accept(connection);
+    });
   }
 
   void withIdempotencyTable(Consumer<IdempotencyTable> work) {

@@ -81,11 +81,10 @@ public final class RowRepairer {
     return commit(
         changed ->
             repairs.stream()
-                .map(
-                    repair ->
-                        rows.repair(table, repair, changed)
-                            ? RepairResult.WRITTEN
-                            : RepairResult.OUTDATED)
+                .map(repair ->
+                    rows.repair(table, repair, changed)
+                        ? RepairResult.WRITTEN
+                        : RepairResult.OUTDATED)
                 .toList(),
         onCommitted);
   }

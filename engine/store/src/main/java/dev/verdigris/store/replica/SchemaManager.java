@@ -46,13 +46,12 @@ public final class SchemaManager {
   /// @throws SchemaException if the change is not possible; the database is unchanged
   public SchemaResult applyFiles(List<SchemaText> texts, Permission permission) {
     SchemaResult result =
-        changeTables(
-            () ->
-                SchemaChange.apply(
-                    engine,
-                    texts,
-                    permission,
-                    usesClusterSchema ? clusterSchema().tables() : List.of()));
+        changeTables(() ->
+            SchemaChange.apply(
+                engine,
+                texts,
+                permission,
+                usesClusterSchema ? clusterSchema().tables() : List.of()));
     authorizer.setFileTables(result.outcome().locations());
     return result;
   }
@@ -113,12 +112,11 @@ public final class SchemaManager {
   /// Creates the table of protected records, so that its rows are not kept in shadow storage,
   /// which clients can read.
   SchemaResult createProtectedTable() {
-    return changeTables(
-        () -> {
-          authorizer.recordProtectedChange();
-          createProtectedTable(engine);
-          return SchemaChange.Outcome.of(List.of(), List.of());
-        });
+    return changeTables(() -> {
+      authorizer.recordProtectedChange();
+      createProtectedTable(engine);
+      return SchemaChange.Outcome.of(List.of(), List.of());
+    });
   }
 
   static void createProtectedTable(Engine engine) {
@@ -136,12 +134,11 @@ public final class SchemaManager {
 
   /// Starts to replicate a local table. Its existing rows become a new local version.
   public void replicate(String table) {
-    changeTables(
-        () -> {
-          engine.alterations().replicate(table);
-          engine.alterations().finish();
-          return SchemaChange.Outcome.of(List.of(table), List.of());
-        });
+    changeTables(() -> {
+      engine.alterations().replicate(table);
+      engine.alterations().finish();
+      return SchemaChange.Outcome.of(List.of(table), List.of());
+    });
   }
 
   /// Replaces all triggers with newly generated replication triggers.

@@ -38,26 +38,22 @@ public final class TombstoneCollector {
   /// Stores marks, so that the next scan can remove the tombstones that they cover.
   public void mark(Reaper.Marks marks) {
     if (!marks.horizon().isEmpty()) {
-      transactions.inTransaction(
-          () -> {
-            engine
-                .gcMarks()
-                .stopAwaitingVersions(); // They may have been lost with their only copy.
-            engine.gcMarks().raiseInitialLengths(marks.lengths());
-            engine.gcMarks().markLamportTime(Timestamp.ZERO);
-            new GcMarks(engine.sql()).raise(marks.horizon());
-          });
+      transactions.inTransaction(() -> {
+        engine.gcMarks().stopAwaitingVersions(); // They may have been lost with their only copy.
+        engine.gcMarks().raiseInitialLengths(marks.lengths());
+        engine.gcMarks().markLamportTime(Timestamp.ZERO);
+        new GcMarks(engine.sql()).raise(marks.horizon());
+      });
     }
   }
 
   /// See [dev.verdigris.deletion.LocalRows#begin].
   public List<TableRef> beginComparison(
       InitialLengths lengths, Timestamp lamportTime, SortedMap<ActorId, RangeSet> missing) {
-    transactions.inTransaction(
-        () -> {
-          engine.gcMarks().adoptInitialLengths(lengths, missing);
-          engine.gcMarks().markLamportTime(lamportTime);
-        });
+    transactions.inTransaction(() -> {
+      engine.gcMarks().adoptInitialLengths(lengths, missing);
+      engine.gcMarks().markLamportTime(lamportTime);
+    });
     return engine.tables().all().stream()
         .map(table -> new TableRef(table.identity(), table.keys().size()))
         .toList();
@@ -65,12 +61,11 @@ public final class TombstoneCollector {
 
   /// See [dev.verdigris.deletion.LocalRows#finish].
   public void finishComparison(GcHorizon horizon) {
-    transactions.inTransaction(
-        () -> {
-          var marks = new GcMarks(engine.sql());
-          marks.raise(horizon);
-          marks.setComparing(false);
-        });
+    transactions.inTransaction(() -> {
+      var marks = new GcMarks(engine.sql());
+      marks.raise(horizon);
+      marks.setComparing(false);
+    });
   }
 
   /// Runs one step of a scan on the write connection.

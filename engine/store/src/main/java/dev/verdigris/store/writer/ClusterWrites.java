@@ -164,22 +164,20 @@ public final class ClusterWrites {
     }
     outcome
         .failures()
-        .forEach(
-            (table, reason) ->
-                LOG.log(
-                    Level.WARNING,
-                    "cannot apply the cluster definition of a table on this node table={0}"
-                        + " reason={1}",
-                    table,
-                    reason));
+        .forEach((table, reason) ->
+            LOG.log(
+                Level.WARNING,
+                "cannot apply the cluster definition of a table on this node table={0}"
+                    + " reason={1}",
+                table,
+                reason));
     outcome
         .overruled()
-        .forEach(
-            definition ->
-                LOG.log(
-                    Level.WARNING,
-                    "schema definition overridden by concurrent DDL on another node definition={0}",
-                    definition));
+        .forEach(definition ->
+            LOG.log(
+                Level.WARNING,
+                "schema definition overridden by concurrent DDL on another node definition={0}",
+                definition));
     if (!outcome.droppedTriggers().isEmpty()) {
       LOG.log(
           Level.WARNING,

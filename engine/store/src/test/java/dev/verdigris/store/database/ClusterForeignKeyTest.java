@@ -77,17 +77,16 @@ class ClusterForeignKeyTest {
 
   @Test
   void referencingMissingTableReturnsNotice() {
-    a.transact(
-        session -> {
-          session.execute(CHILD);
-          assertThat(session.takeNotice())
-              .contains("table c references tables that do not exist yet (p)");
-          session.execute(PARENT);
-          assertThat(session.takeNotice()).isNull();
-          session.execute("ALTER TABLE c ADD COLUMN x");
-          assertThat(session.takeNotice()).isNull();
-          return true;
-        });
+    a.transact(session -> {
+      session.execute(CHILD);
+      assertThat(session.takeNotice())
+          .contains("table c references tables that do not exist yet (p)");
+      session.execute(PARENT);
+      assertThat(session.takeNotice()).isNull();
+      session.execute("ALTER TABLE c ADD COLUMN x");
+      assertThat(session.takeNotice()).isNull();
+      return true;
+    });
   }
 
   @Test

@@ -115,13 +115,12 @@ class ClusterSchemaConvergenceTest {
   private static void transact(Replica replica, Random random) {
     boolean isSchema = random.nextInt(3) > 0;
     try {
-      replica.transact(
-          session -> {
-            for (int statements = 1 + random.nextInt(3); statements > 0; statements--) {
-              session.execute(isSchema ? definition(random) : write(random));
-            }
-            return true;
-          });
+      replica.transact(session -> {
+        for (int statements = 1 + random.nextInt(3); statements > 0; statements--) {
+          session.execute(isSchema ? definition(random) : write(random));
+        }
+        return true;
+      });
     } catch (SqliteException rejection) {
       assertThat(rejection.isFatal()).isFalse();
     }

@@ -50,15 +50,13 @@ class ClusterSchemaTest {
   private static List<String> sendAll(Replica from, Replica to) {
     var overridden = new ArrayList<String>();
     from.versionVector()
-        .forEach(
-            (actor, versions) -> {
-              var changesets = new ArrayList<Changeset>();
-              from.read(
-                  new Need.Whole(actor, VersionRange.of(1, versions.head().value())),
-                  changesets::add);
-              SchemaResult schema = to.apply(changesets).schema();
-              overridden.addAll(schema == null ? List.of() : schema.outcome().overruled());
-            });
+        .forEach((actor, versions) -> {
+          var changesets = new ArrayList<Changeset>();
+          from.read(
+              new Need.Whole(actor, VersionRange.of(1, versions.head().value())), changesets::add);
+          SchemaResult schema = to.apply(changesets).schema();
+          overridden.addAll(schema == null ? List.of() : schema.outcome().overruled());
+        });
     return overridden;
   }
 
@@ -175,12 +173,11 @@ class ClusterSchemaTest {
 
   @Test
   void rejectedDdlChangesNothing() {
-    assertThatThrownBy(
-            () ->
-                run(
-                    a,
-                    "CREATE TABLE t(id INTEGER PRIMARY KEY)",
-                    "CREATE TABLE u(id INT PRIMARY KEY, __vg_x)"))
+    assertThatThrownBy(() ->
+            run(
+                a,
+                "CREATE TABLE t(id INTEGER PRIMARY KEY)",
+                "CREATE TABLE u(id INT PRIMARY KEY, __vg_x)"))
         .isInstanceOf(SqliteException.class)
         .hasMessageContaining("the name __vg_x is reserved");
     assertThat(columns(a, "t")).isEmpty();
@@ -214,13 +211,12 @@ class ClusterSchemaTest {
   /// Returns the reason for which a statement is denied.
   private static String denialReason(Replica replica, String sql) {
     return replica
-        .<String, RuntimeException>transact(
-            session -> {
-              assertThatThrownBy(() -> session.execute(sql))
-                  .isInstanceOfSatisfying(
-                      SqliteException.class, e -> assertThat(e.isDenied()).isTrue());
-              return String.valueOf(session.denialReason());
-            })
+        .<String, RuntimeException>transact(session -> {
+          assertThatThrownBy(() -> session.execute(sql))
+              .isInstanceOfSatisfying(
+                  SqliteException.class, e -> assertThat(e.isDenied()).isTrue());
+          return String.valueOf(session.denialReason());
+        })
         .value();
   }
 
@@ -244,11 +240,10 @@ class ClusterSchemaTest {
     Replica local = replica(Ddl.LOCAL);
     String notice =
         local
-            .<String, RuntimeException>transact(
-                session -> {
-                  session.execute("CREATE TABLE t(id INTEGER PRIMARY KEY)");
-                  return String.valueOf(session.takeNotice());
-                })
+            .<String, RuntimeException>transact(session -> {
+              session.execute("CREATE TABLE t(id INTEGER PRIMARY KEY)");
+              return String.valueOf(session.takeNotice());
+            })
             .value();
     assertThat(notice).contains("only on this node");
     syncAll();
@@ -257,25 +252,22 @@ class ClusterSchemaTest {
 
   @Test
   void rolledBackDdlLeavesNoTrace() {
-    a.transact(
-        session -> {
-          session.execute("CREATE TABLE t(id INTEGER PRIMARY KEY, x)");
-          session.savepoint("s");
-          session.execute("ALTER TABLE t ADD COLUMN y");
-          session.execute("CREATE TABLE u(id INTEGER PRIMARY KEY)");
-          session.rollbackTo("s");
-          session.execute("ALTER TABLE t ADD COLUMN z");
-          return session.execute("INSERT INTO t VALUES (1, 2, 3)");
-        });
+    a.transact(session -> {
+      session.execute("CREATE TABLE t(id INTEGER PRIMARY KEY, x)");
+      session.savepoint("s");
+      session.execute("ALTER TABLE t ADD COLUMN y");
+      session.execute("CREATE TABLE u(id INTEGER PRIMARY KEY)");
+      session.rollbackTo("s");
+      session.execute("ALTER TABLE t ADD COLUMN z");
+      return session.execute("INSERT INTO t VALUES (1, 2, 3)");
+    });
     try (LocalWrites.Group group = a.core().localWrites().newGroup()) {
       group.run(session -> session.execute("INSERT INTO t VALUES (2, 2, 2)"));
-      assertThatThrownBy(
-              () ->
-                  group.run(
-                      session -> {
-                        session.execute("DROP TABLE t");
-                        return session.execute("SELECT nothing");
-                      }))
+      assertThatThrownBy(() ->
+              group.run(session -> {
+                session.execute("DROP TABLE t");
+                return session.execute("SELECT nothing");
+              }))
           .isInstanceOf(SqliteException.class);
       group.run(session -> session.execute("INSERT INTO t VALUES (3, 3, 3)"));
       group.commit();
@@ -288,17 +280,16 @@ class ClusterSchemaTest {
 
   @Test
   void rowsOfRolledBackTableAreDiscarded() {
-    a.transact(
-        session -> {
-          session.execute("CREATE TABLE t(id INTEGER PRIMARY KEY)");
-          session.execute("INSERT INTO t VALUES (1)");
-          session.savepoint("s");
-          session.execute("CREATE TABLE u(id INTEGER PRIMARY KEY)");
-          session.execute("INSERT INTO u VALUES (1), (2)");
-          session.rollbackTo("s");
-          session.execute("CREATE TABLE v(x, y, PRIMARY KEY (x, y))");
-          return session.execute("INSERT INTO t VALUES (2)");
-        });
+    a.transact(session -> {
+      session.execute("CREATE TABLE t(id INTEGER PRIMARY KEY)");
+      session.execute("INSERT INTO t VALUES (1)");
+      session.savepoint("s");
+      session.execute("CREATE TABLE u(id INTEGER PRIMARY KEY)");
+      session.execute("INSERT INTO u VALUES (1), (2)");
+      session.rollbackTo("s");
+      session.execute("CREATE TABLE v(x, y, PRIMARY KEY (x, y))");
+      return session.execute("INSERT INTO t VALUES (2)");
+    });
     syncAll();
     assertThat(rows(b, "SELECT * FROM t")).isEqualTo("1 2");
   }

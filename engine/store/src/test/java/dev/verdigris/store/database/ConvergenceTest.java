@@ -96,14 +96,13 @@ class ConvergenceTest {
 
   private void write(Replica replica, Random random) {
     LocalResult<Long> result =
-        replica.transact(
-            session -> {
-              int statements = 1 + random.nextInt(3);
-              for (int i = 0; i < statements; i++) {
-                session.execute(statement(random));
-              }
-              return 0L;
-            });
+        replica.transact(session -> {
+          int statements = 1 + random.nextInt(3);
+          for (int i = 0; i < statements; i++) {
+            session.execute(statement(random));
+          }
+          return 0L;
+        });
     if (result.commit() != null) {
       var changesets = new ArrayList<Changeset>();
       replica.readVersion(result.commit().version(), changesets::add);

@@ -160,12 +160,9 @@ class DiscardedWritesTest {
     List<Replica> writers = List.of(a, b, c, a);
     if (withTriggers) {
       List.of(a, b, c)
-          .forEach(
-              replica ->
-                  replica.transact(
-                      session ->
-                          session.execute(
-                              "CREATE TRIGGER other AFTER INSERT ON tag BEGIN SELECT 1; END")));
+          .forEach(replica ->
+              replica.transact(session ->
+                  session.execute("CREATE TRIGGER other AFTER INSERT ON tag BEGIN SELECT 1; END")));
     }
     for (int i = 0; i < steps.size(); i++) {
       chain.add(cluster.run(writers.get(i), steps.get(i)));
@@ -173,12 +170,11 @@ class DiscardedWritesTest {
     }
 
     for (List<Transaction> order : permutations(chain)) {
-      cluster.withObserver(
-          observer -> {
-            deliver(first, observer);
-            order.forEach(transaction -> deliver(transaction, observer));
-            assertThat(text(observer, LISTED)).as("%s", order).isEmpty();
-          });
+      cluster.withObserver(observer -> {
+        deliver(first, observer);
+        order.forEach(transaction -> deliver(transaction, observer));
+        assertThat(text(observer, LISTED)).as("%s", order).isEmpty();
+      });
     }
     cluster.assertAfterSync(LISTED, "");
   }

@@ -51,11 +51,10 @@ class DroppedSchemaCollectionTest {
 
   private void write(Replica replica, String... statements) {
     seconds++;
-    replica.transact(
-        session -> {
-          List.of(statements).forEach(session::execute);
-          return true;
-        });
+    replica.transact(session -> {
+      List.of(statements).forEach(session::execute);
+      return true;
+    });
   }
 
   private void syncAll() {

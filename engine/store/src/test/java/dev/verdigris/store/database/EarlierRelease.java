@@ -18,20 +18,16 @@ final class EarlierRelease {
                 "CREATE TABLE t(" + columns + ")",
                 "DROP TABLE t",
                 "ALTER TABLE old RENAME TO t");
-    replica.transact(
-        session -> {
-          steps.forEach(session::execute);
-          ((WriteSession) session)
-              .writeProtected(
-                  connection -> {
-                    connection.exec(
-                        "UPDATE __vg_schema SET definition = '' WHERE kind = 'TABLE DROPPED'");
-                    connection.exec("UPDATE __vg_schema SET past = NULL WHERE kind = 'TABLE NAME'");
-                    connection.exec(
-                        "UPDATE __vg_schema SET definition = '0' WHERE kind GLOB 'TABLE REMOVED"
-                            + " *'");
-                  });
-          return true;
-        });
+    replica.transact(session -> {
+      steps.forEach(session::execute);
+      ((WriteSession) session)
+          .writeProtected(connection -> {
+            connection.exec("UPDATE __vg_schema SET definition = '' WHERE kind = 'TABLE DROPPED'");
+            connection.exec("UPDATE __vg_schema SET past = NULL WHERE kind = 'TABLE NAME'");
+            connection.exec(
+                "UPDATE __vg_schema SET definition = '0' WHERE kind GLOB 'TABLE REMOVED" + " *'");
+          });
+      return true;
+    });
   }
 }

@@ -90,10 +90,9 @@ class EpochsTest {
       replica
           .core()
           .transactions()
-          .beforeCommit(
-              () -> {
-                throw new IllegalStateException("the disk is full");
-              });
+          .beforeCommit(() -> {
+            throw new IllegalStateException("the disk is full");
+          });
       assertThatThrownBy(() -> insert(replica, "wide")).hasMessage("the disk is full");
       replica.core().transactions().beforeCommit(() -> {});
       insert(replica, "wide");

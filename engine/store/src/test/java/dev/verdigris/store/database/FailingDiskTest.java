@@ -74,15 +74,14 @@ class FailingDiskTest {
 
   @Test
   void rowidExhaustionIsNotReportedAsFullDisk() {
-    assertThatThrownBy(
-            () ->
-                node.store.transact(
-                    Deadline.NONE,
-                    session -> {
-                      session.execute("CREATE TABLE local(id INTEGER PRIMARY KEY AUTOINCREMENT)");
-                      session.execute("INSERT INTO local VALUES (9223372036854775807)");
-                      return session.execute("INSERT INTO local DEFAULT VALUES");
-                    }))
+    assertThatThrownBy(() ->
+            node.store.transact(
+                Deadline.NONE,
+                session -> {
+                  session.execute("CREATE TABLE local(id INTEGER PRIMARY KEY AUTOINCREMENT)");
+                  session.execute("INSERT INTO local VALUES (9223372036854775807)");
+                  return session.execute("INSERT INTO local DEFAULT VALUES");
+                }))
         .isInstanceOfSatisfying(
             SqliteException.class,
             failure -> assertThat(failure.code()).isEqualTo(ResultCode.FULL));
@@ -104,13 +103,9 @@ class FailingDiskTest {
     node.write(2, 4 * LARGE);
     // A background checkpoint may be running.
     Eventually.await()
-        .until(
-            () ->
-                node.store.onWriter(
-                    replica ->
-                        replica
-                            .storage()
-                            .checkpoint(Checkpoint.Mode.TRUNCATE, Duration.ofSeconds(1))));
+        .until(() ->
+            node.store.onWriter(replica ->
+                replica.storage().checkpoint(Checkpoint.Mode.TRUNCATE, Duration.ofSeconds(1))));
     try (var limit = new FileSizeLimit(Files.size(node.file) + 4_096)) {
       assertThat(limit).isNotNull();
       node.write(3, LARGE); // This fits in the WAL, but the database file cannot grow to hold it.

@@ -128,11 +128,10 @@ class ForeignKeyConvergenceTest {
           apply(
               replica,
               template.stream()
-                  .map(
-                      sql ->
-                          random.nextBoolean()
-                              ? withActions(sql, random)
-                              : sql.replaceAll(REFERENCE, ""))
+                  .map(sql ->
+                      random.nextBoolean()
+                          ? withActions(sql, random)
+                          : sql.replaceAll(REFERENCE, ""))
                   .toList());
         } else if (choice == 0) {
           replicas.set(
@@ -154,13 +153,12 @@ class ForeignKeyConvergenceTest {
 
   private void write(Replica replica, Random random) {
     try {
-      replica.transact(
-          session -> {
-            for (int statements = 1 + random.nextInt(4); statements > 0; statements--) {
-              session.execute(statement(random));
-            }
-            return true;
-          });
+      replica.transact(session -> {
+        for (int statements = 1 + random.nextInt(4); statements > 0; statements--) {
+          session.execute(statement(random));
+        }
+        return true;
+      });
     } catch (SqliteException rejection) {
       assertThat(rejection.isConstraint()).as(rejection.message()).isTrue();
     }

@@ -82,15 +82,13 @@ class GeneratedKeysTest {
 
   @Test
   void generatedKeyIsReturnedWhereverSqliteReturnsRowid() {
-    one.transact(
-        session -> {
-          long returned =
-              firstNumber(session, "INSERT INTO guest(name) VALUES ('Ida') RETURNING id");
-          assertThat(session.changes()).isOne();
-          assertThat(firstNumber(session, "SELECT last_insert_rowid()")).isEqualTo(returned);
-          assertThat(firstNumber(session, "SELECT id FROM guest")).isEqualTo(returned);
-          return true;
-        });
+    one.transact(session -> {
+      long returned = firstNumber(session, "INSERT INTO guest(name) VALUES ('Ida') RETURNING id");
+      assertThat(session.changes()).isOne();
+      assertThat(firstNumber(session, "SELECT last_insert_rowid()")).isEqualTo(returned);
+      assertThat(firstNumber(session, "SELECT id FROM guest")).isEqualTo(returned);
+      return true;
+    });
   }
 
   @Test
@@ -99,33 +97,31 @@ class GeneratedKeysTest {
         one,
         "CREATE TRIGGER log AFTER INSERT ON guest BEGIN "
             + "INSERT INTO note(guest) VALUES (NEW.id); END");
-    one.transact(
-        session -> {
-          assertThat(session.generatedKey()).isNull();
-          session.execute("INSERT INTO guest(name) VALUES ('Ida'), ('Tom')");
-          assertThat(session.generatedKey())
-              .isEqualTo(firstNumber(session, "SELECT max(id) FROM guest"));
-          for (String other :
-              List.of(
-                  "INSERT INTO guest(id) VALUES (7)",
-                  "INSERT OR IGNORE INTO guest(id) VALUES (7)",
-                  "DELETE FROM guest WHERE id = 7",
-                  "INSERT INTO guest(name) SELECT 'missing' WHERE 0")) {
-            session.execute(other);
-            assertThat(session.generatedKey()).as(other).isNull();
-          }
-          return true;
-        });
+    one.transact(session -> {
+      assertThat(session.generatedKey()).isNull();
+      session.execute("INSERT INTO guest(name) VALUES ('Ida'), ('Tom')");
+      assertThat(session.generatedKey())
+          .isEqualTo(firstNumber(session, "SELECT max(id) FROM guest"));
+      for (String other :
+          List.of(
+              "INSERT INTO guest(id) VALUES (7)",
+              "INSERT OR IGNORE INTO guest(id) VALUES (7)",
+              "DELETE FROM guest WHERE id = 7",
+              "INSERT INTO guest(name) SELECT 'missing' WHERE 0")) {
+        session.execute(other);
+        assertThat(session.generatedKey()).as(other).isNull();
+      }
+      return true;
+    });
   }
 
   @Test
   void lastInsertRowidDoesNotLeakBetweenTransactions() {
     write(one, "INSERT INTO guest(name) VALUES ('Ida')");
-    one.transact(
-        session -> {
-          assertThat(firstNumber(session, "SELECT last_insert_rowid()")).isZero();
-          return true;
-        });
+    one.transact(session -> {
+      assertThat(firstNumber(session, "SELECT last_insert_rowid()")).isZero();
+      return true;
+    });
   }
 
   @Test
@@ -165,18 +161,17 @@ class GeneratedKeysTest {
 
   @Test
   void nullParameterGetsNewKeyOnEachExecution() {
-    one.transact(
-        session -> {
-          for (int time = 0; time < 2; time++) {
-            try (Statement insert = session.prepare("INSERT INTO guest VALUES (?, ?, ?)")) {
-              insert.bindText(2, "unbound").run();
-              insert.run();
-              insert.bindLong(1, 7 + time).run();
-              insert.bindNull(1).run();
-            }
-          }
-          return true;
-        });
+    one.transact(session -> {
+      for (int time = 0; time < 2; time++) {
+        try (Statement insert = session.prepare("INSERT INTO guest VALUES (?, ?, ?)")) {
+          insert.bindText(2, "unbound").run();
+          insert.run();
+          insert.bindLong(1, 7 + time).run();
+          insert.bindNull(1).run();
+        }
+      }
+      return true;
+    });
     assertThat(keys(one))
         .hasSize(8)
         .startsWith(7L, 8L)
@@ -222,12 +217,11 @@ class GeneratedKeysTest {
 
   @Test
   void keyFunctionWorksForUnknownTable() {
-    one.transact(
-        session -> {
-          assertThat(firstNumber(session, "SELECT vg_key('missing')")).isPositive();
-          assertThat(firstNumber(session, "SELECT vg_key(NULL)")).isPositive();
-          return true;
-        });
+    one.transact(session -> {
+      assertThat(firstNumber(session, "SELECT vg_key('missing')")).isPositive();
+      assertThat(firstNumber(session, "SELECT vg_key(NULL)")).isPositive();
+      return true;
+    });
   }
 
   @Test
@@ -261,20 +255,18 @@ class GeneratedKeysTest {
             "(name) VALUES (",
             "(id) VALUES ('x')",
             "(name) VALUES ('a'), (json('{'))")) {
-      one.transact(
-          session -> {
-            var failures = new ArrayList<String>();
-            for (String table : List.of("guest", "plain")) {
-              assertThatThrownBy(() -> session.execute("INSERT INTO " + table + rest))
-                  .isInstanceOfSatisfying(
-                      SqliteException.class,
-                      failure ->
-                          failures.add(
-                              failure.message().replace("plain", "guest") + failure.offset()));
-            }
-            assertThat(failures.getFirst()).isEqualTo(failures.getLast());
-            return true;
-          });
+      one.transact(session -> {
+        var failures = new ArrayList<String>();
+        for (String table : List.of("guest", "plain")) {
+          assertThatThrownBy(() -> session.execute("INSERT INTO " + table + rest))
+              .isInstanceOfSatisfying(
+                  SqliteException.class,
+                  failure ->
+                      failures.add(failure.message().replace("plain", "guest") + failure.offset()));
+        }
+        assertThat(failures.getFirst()).isEqualTo(failures.getLast());
+        return true;
+      });
     }
   }
 }

@@ -147,13 +147,12 @@ class GeneratedValuesTest {
     run(b, "INSERT INTO t VALUES (3, '2025-05-07')");
     sync(a, b);
     b.sql()
-        .withoutTriggers(
-            () ->
-                b.connection()
-                    .exec(
-                        "UPDATE t SET v = '2025-05-06 (conflict 2)' WHERE id = 2; UPDATE t SET u ="
-                            + " 0 WHERE id = 3; DELETE FROM __vg_state WHERE key ="
-                            + " 'typed_placeholders'"));
+        .withoutTriggers(() ->
+            b.connection()
+                .exec(
+                    "UPDATE t SET v = '2025-05-06 (conflict 2)' WHERE id = 2; UPDATE t SET u ="
+                        + " 0 WHERE id = 3; DELETE FROM __vg_state WHERE key ="
+                        + " 'typed_placeholders'"));
     assertThat(text(group.reopen(b), ROWS)).isEqualTo(text(a, ROWS)).isNotEqualTo(text(b, ROWS));
   }
 }

@@ -307,10 +307,9 @@ class GroupCommitTest {
     replica
         .core()
         .transactions()
-        .beforeCommit(
-            () -> {
-              throw new IllegalStateException("no commit");
-            });
+        .beforeCommit(() -> {
+          throw new IllegalStateException("no commit");
+        });
     groups.run(waiting.removeFirst(), waiting::pollFirst);
     assertThatThrownBy(one::await).hasMessage("no commit");
     assertThatThrownBy(two::await).hasMessage("no commit");
@@ -373,16 +372,14 @@ class GroupCommitTest {
                 .toArray(String[]::new);
         members.add(enqueue(sql));
         outcomes.add(
-            outcome(
-                () ->
-                    oneByOne.transact(
-                        session -> {
-                          long changes = 0;
-                          for (String statement : sql) {
-                            changes += session.execute(statement);
-                          }
-                          return changes;
-                        })));
+            outcome(() ->
+                oneByOne.transact(session -> {
+                  long changes = 0;
+                  for (String statement : sql) {
+                    changes += session.execute(statement);
+                  }
+                  return changes;
+                })));
       }
       while (!waiting.isEmpty()) {
         groups.run(waiting.removeFirst(), waiting::pollFirst);

@@ -65,11 +65,10 @@ class IdempotencyKeysTest {
   }
 
   private void save(Key key, Entry entry, Instant now) {
-    replica.transact(
-        session -> {
-          session.saveIdempotencyKey(key, entry, now);
-          return key;
-        });
+    replica.transact(session -> {
+      session.saveIdempotencyKey(key, entry, now);
+      return key;
+    });
   }
 
   private @Nullable Entry find(Key key, Instant now) {

@@ -164,13 +164,12 @@ class KeyComparisonTest {
   void rowThatIsReplacedDuringTheComparisonIsKept() {
     deleteAndCollect("true");
     comparison()
-        .run(
-            request -> {
-              if (request instanceof VerifyRequest.FindAbsent) {
-                write(stale, "REPLACE INTO t VALUES (2, 'new', 'new')");
-              }
-              return peer.verify(request, _ -> {});
-            });
+        .run(request -> {
+          if (request instanceof VerifyRequest.FindAbsent) {
+            write(stale, "REPLACE INTO t VALUES (2, 'new', 'new')");
+          }
+          return peer.verify(request, _ -> {});
+        });
     assertThat(query(stale, IDS)).containsExactly("2");
   }
 
@@ -180,15 +179,12 @@ class KeyComparisonTest {
     Peers.sendMissing(peer, stale);
     deleteAndCollect("id IN (1, 4096, 4097, 5000)");
     var requests = new AtomicInteger();
-    assertThatThrownBy(
-            () ->
-                comparison()
-                    .run(
-                        request ->
-                            requests.incrementAndGet() > 2
-                                ? new VerifyResponse.Failed(
-                                    VerifyResponse.Cause.UNREACHABLE, "gone")
-                                : peer.verify(request, _ -> {})))
+    assertThatThrownBy(() ->
+            comparison()
+                .run(request ->
+                    requests.incrementAndGet() > 2
+                        ? new VerifyResponse.Failed(VerifyResponse.Cause.UNREACHABLE, "gone")
+                        : peer.verify(request, _ -> {})))
         .hasMessage("gone");
     assertThat(stale.loadGcState().horizon()).isEqualTo(GcHorizon.EMPTY);
     assertThat(Peers.compareKeys(stale, peer).removed()).isEqualTo(4);
@@ -283,17 +279,15 @@ class KeyComparisonTest {
         List.of(
             "INSERT INTO __vg_protected VALUES ('users', 'app', 'x')",
             "DELETE FROM __vg_protected")) {
-      peer.transact(
-          session -> {
-            ((WriteSession) session)
-                .writeProtected(
-                    connection -> {
-                      try (Statement statement = connection.prepare(sql)) {
-                        statement.run();
-                      }
-                    });
-            return true;
-          });
+      peer.transact(session -> {
+        ((WriteSession) session)
+            .writeProtected(connection -> {
+              try (Statement statement = connection.prepare(sql)) {
+                statement.run();
+              }
+            });
+        return true;
+      });
     }
     deleteAndCollect("true");
     assertThat(peer.tables().initialLengths()).isEqualTo(InitialLengths.NONE.with("t", 3));

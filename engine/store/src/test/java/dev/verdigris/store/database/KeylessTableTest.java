@@ -20,18 +20,17 @@ class KeylessTableTest {
   /// @return the notices that the client receives
   private static List<String> run(Replica replica, String... statements) {
     return replica
-        .<List<String>, RuntimeException>transact(
-            session -> {
-              var notices = new ArrayList<String>();
-              for (String statement : statements) {
-                session.execute(statement);
-                String notice = session.takeNotice();
-                if (notice != null) {
-                  notices.add(notice);
-                }
-              }
-              return notices;
-            })
+        .<List<String>, RuntimeException>transact(session -> {
+          var notices = new ArrayList<String>();
+          for (String statement : statements) {
+            session.execute(statement);
+            String notice = session.takeNotice();
+            if (notice != null) {
+              notices.add(notice);
+            }
+          }
+          return notices;
+        })
         .value();
   }
 
@@ -94,16 +93,15 @@ class KeylessTableTest {
   @Test
   void addingPrimaryKeyIsTransactional() {
     run(a, "CREATE TABLE u(id TEXT)", "INSERT INTO u VALUES ('kept')");
-    a.transact(
-        session -> {
-          session.execute("CREATE TABLE t(id TEXT, x)");
-          session.execute("INSERT INTO t VALUES ('a', 1)");
-          session.execute("ALTER TABLE t ADD PRIMARY KEY (id)");
-          session.savepoint("s");
-          session.execute("ALTER TABLE u ADD PRIMARY KEY (id)");
-          session.rollbackTo("s");
-          return session.execute("INSERT INTO u VALUES ('kept')");
-        });
+    a.transact(session -> {
+      session.execute("CREATE TABLE t(id TEXT, x)");
+      session.execute("INSERT INTO t VALUES ('a', 1)");
+      session.execute("ALTER TABLE t ADD PRIMARY KEY (id)");
+      session.savepoint("s");
+      session.execute("ALTER TABLE u ADD PRIMARY KEY (id)");
+      session.rollbackTo("s");
+      return session.execute("INSERT INTO u VALUES ('kept')");
+    });
     group.syncAll();
     assertThat(text(b, "SELECT * FROM t")).isEqualTo("a,1");
     assertThat(text(b, "SELECT 1 FROM sqlite_schema WHERE name = 'u'")).isEmpty();

@@ -53,13 +53,12 @@ class LastWriteWinsTest {
   /// Runs one transaction, a millisecond after the previous one.
   private void write(Replica to, String... statements) {
     unixNanos += 1_000_000;
-    to.transact(
-        session -> {
-          for (String sql : statements) {
-            session.execute(sql);
-          }
-          return true;
-        });
+    to.transact(session -> {
+      for (String sql : statements) {
+        session.execute(sql);
+      }
+      return true;
+    });
   }
 
   /// Collects without a retention. The first scan only raises the initial causal length.
@@ -81,9 +80,8 @@ class LastWriteWinsTest {
   }
 
   private void assertConvergesTo(String expected) {
-    opened.forEach(
-        from ->
-            opened.stream().filter(to -> to != from).forEach(to -> Peers.sendMissing(from, to)));
+    opened.forEach(from ->
+        opened.stream().filter(to -> to != from).forEach(to -> Peers.sendMissing(from, to)));
     for (Replica replica : opened) {
       assertThat(rows(replica, "discovery_kv")).isEqualTo(expected);
       assertThat(replica.digest().clocks()).isEqualTo(one.digest().clocks());

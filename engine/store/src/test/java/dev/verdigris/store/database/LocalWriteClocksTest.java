@@ -87,41 +87,37 @@ class LocalWriteClocksTest {
   @Test
   void rolledBackStatementUsesNoVersion() {
     LocalResult<Integer> result =
-        replica.transact(
-            session -> {
-              assertThatThrownBy(
-                      () -> session.execute("INSERT INTO i(id, a) VALUES (1, 1), (2, 9)"))
-                  .isInstanceOf(SqliteException.class);
-              return 0;
-            });
+        replica.transact(session -> {
+          assertThatThrownBy(() -> session.execute("INSERT INTO i(id, a) VALUES (1, 1), (2, 9)"))
+              .isInstanceOf(SqliteException.class);
+          return 0;
+        });
     assertThat(result.commit()).isNull();
     assertThat(findings()).isEmpty();
   }
 
   @Test
   void rowsKeptByFailedStatementAreReplicated() {
-    replica.transact(
-        session -> {
-          assertThatThrownBy(
-                  () -> session.execute("INSERT OR FAIL INTO i(id, a) VALUES (1, 1), (2, 9)"))
-              .isInstanceOf(SqliteException.class);
-          return 0;
-        });
+    replica.transact(session -> {
+      assertThatThrownBy(
+              () -> session.execute("INSERT OR FAIL INTO i(id, a) VALUES (1, 1), (2, 9)"))
+          .isInstanceOf(SqliteException.class);
+      return 0;
+    });
     assertThat(rows(replica, "SELECT id FROM i")).hasSize(1);
     assertThat(findings()).isEmpty();
   }
 
   @Test
   void rowsKeptByFailedUserTriggerAreReplicated() {
-    replica.transact(
-        session -> {
-          session.execute("CREATE VIEW v AS SELECT id FROM i");
-          session.execute(
-              "CREATE TRIGGER r INSTEAD OF INSERT ON v BEGIN "
-                  + "INSERT INTO i(id) VALUES (NEW.id); "
-                  + "SELECT RAISE(FAIL, 'enough') WHERE NEW.id = 2; END");
-          return failToInsertIntoView(session);
-        });
+    replica.transact(session -> {
+      session.execute("CREATE VIEW v AS SELECT id FROM i");
+      session.execute(
+          "CREATE TRIGGER r INSTEAD OF INSERT ON v BEGIN "
+              + "INSERT INTO i(id) VALUES (NEW.id); "
+              + "SELECT RAISE(FAIL, 'enough') WHERE NEW.id = 2; END");
+      return failToInsertIntoView(session);
+    });
     replica.transact(LocalWriteClocksTest::failToInsertIntoView);
     assertThat(rows(replica, "SELECT id FROM i")).hasSize(4);
     assertThat(findings()).isEmpty();
@@ -141,15 +137,14 @@ class LocalWriteClocksTest {
       long id = session;
       long[] counts =
           replica
-              .transact(
-                  open -> {
-                    open.execute("INSERT INTO i(id) VALUES (" + id + ")");
-                    try (Statement count = open.prepare("SELECT count(*) FROM crsql_changes")) {
-                      long before = number(count);
-                      open.execute("INSERT INTO i(id) VALUES (" + (10 + id) + ")");
-                      return new long[] {before, number(count)};
-                    }
-                  })
+              .transact(open -> {
+                open.execute("INSERT INTO i(id) VALUES (" + id + ")");
+                try (Statement count = open.prepare("SELECT count(*) FROM crsql_changes")) {
+                  long before = number(count);
+                  open.execute("INSERT INTO i(id) VALUES (" + (10 + id) + ")");
+                  return new long[] {before, number(count)};
+                }
+              })
               .value();
       assertThat(counts).containsExactly(4L * id - 2, 4L * id);
     }
@@ -167,20 +162,19 @@ class LocalWriteClocksTest {
   }
 
   private static void write(Replica to, List<String> statements, int readsClocksBefore) {
-    to.transact(
-        session -> {
-          for (int i = 0; i < statements.size(); i++) {
-            if (i == readsClocksBefore) {
-              session.execute("SELECT count(*) FROM crsql_changes");
-            }
-            try {
-              session.execute(statements.get(i));
-            } catch (SqliteException e) {
-              assertThat(e.isConstraint()).as(statements.get(i)).isTrue();
-            }
-          }
-          return 0;
-        });
+    to.transact(session -> {
+      for (int i = 0; i < statements.size(); i++) {
+        if (i == readsClocksBefore) {
+          session.execute("SELECT count(*) FROM crsql_changes");
+        }
+        try {
+          session.execute(statements.get(i));
+        } catch (SqliteException e) {
+          assertThat(e.isConstraint()).as(statements.get(i)).isTrue();
+        }
+      }
+      return 0;
+    });
   }
 
   private static String statement(Random random) {

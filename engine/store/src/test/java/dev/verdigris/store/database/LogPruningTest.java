@@ -139,11 +139,10 @@ class LogPruningTest {
           again.transact(session -> session.execute("INSERT INTO t VALUES (2, 2, 2)"));
       assertThat(result.commit())
           .isNotNull()
-          .satisfies(
-              commit -> {
-                assertThat(commit.version()).isEqualTo(new DbVersion(2));
-                assertThat(commit.timestamp().isAfter(newest)).isTrue();
-              });
+          .satisfies(commit -> {
+            assertThat(commit.version()).isEqualTo(new DbVersion(2));
+            assertThat(commit.timestamp().isAfter(newest)).isTrue();
+          });
     }
   }
 

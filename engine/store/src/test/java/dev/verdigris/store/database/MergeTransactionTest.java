@@ -271,10 +271,9 @@ class MergeTransactionTest {
     Replica two = open(2, SCHEMA);
     two.core()
         .transactions()
-        .beforeCommit(
-            () -> {
-              throw new IllegalStateException("the power fails");
-            });
+        .beforeCommit(() -> {
+          throw new IllegalStateException("the power fails");
+        });
     assertThatThrownBy(() -> two.apply(writtenBy(one))).hasMessage("the power fails");
     assertThat(two.versionVector()).isEmpty();
     two.core().transactions().beforeCommit(() -> {});

@@ -44,28 +44,27 @@ final class ModelReplica {
   /// length.
   Map<PackedKey, Map<String, SqlValue>> table(String table) {
     var live = new TreeMap<PackedKey, Map<String, SqlValue>>();
-    rows.forEach(
-        (key, authored) -> {
-          long length =
-              authored.stream()
-                  .mapToLong(candidate -> candidate.change().causalLength())
-                  .max()
-                  .orElseThrow();
-          if (key.table().equals(table) && length % 2 == 1) {
-            var columns = new TreeMap<String, AuthoredChange>();
-            for (AuthoredChange candidate : authored) {
-              if (candidate.change().causalLength() == length && !candidate.change().isRow()) {
-                columns.merge(
-                    candidate.change().column(),
-                    candidate,
-                    (a, b) -> MERGE_ORDER.compare(a, b) >= 0 ? a : b);
-              }
-            }
-            var values = new TreeMap<String, SqlValue>();
-            columns.forEach((name, candidate) -> values.put(name, candidate.change().value()));
-            live.put(key.key(), values);
+    rows.forEach((key, authored) -> {
+      long length =
+          authored.stream()
+              .mapToLong(candidate -> candidate.change().causalLength())
+              .max()
+              .orElseThrow();
+      if (key.table().equals(table) && length % 2 == 1) {
+        var columns = new TreeMap<String, AuthoredChange>();
+        for (AuthoredChange candidate : authored) {
+          if (candidate.change().causalLength() == length && !candidate.change().isRow()) {
+            columns.merge(
+                candidate.change().column(),
+                candidate,
+                (a, b) -> MERGE_ORDER.compare(a, b) >= 0 ? a : b);
           }
-        });
+        }
+        var values = new TreeMap<String, SqlValue>();
+        columns.forEach((name, candidate) -> values.put(name, candidate.change().value()));
+        live.put(key.key(), values);
+      }
+    });
     return live;
   }
 }

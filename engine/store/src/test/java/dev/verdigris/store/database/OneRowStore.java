@@ -73,11 +73,10 @@ final class OneRowStore implements AutoCloseable {
 
   /// Runs a pragma on the write connection, which clients cannot do.
   void runPragma(String pragma) {
-    store.onWriter(
-        replica -> {
-          replica.connection().exec(pragma);
-          return true;
-        });
+    store.onWriter(replica -> {
+      replica.connection().exec(pragma);
+      return true;
+    });
   }
 
   /// Asserts that writing another row fails, makes the node unhealthy and changes nothing.
@@ -93,14 +92,13 @@ final class OneRowStore implements AutoCloseable {
   /// @param operation the kind of write that fails
   void awaitUnhealthy(String operation) {
     Eventually.await()
-        .untilAsserted(
-            () ->
-                assertThat(store.health())
-                    .isInstanceOfSatisfying(
-                        Health.Unhealthy.class,
-                        unhealthy ->
-                            assertThat(unhealthy.reason())
-                                .startsWith("disk writes are failing for " + operation + ": ")));
+        .untilAsserted(() ->
+            assertThat(store.health())
+                .isInstanceOfSatisfying(
+                    Health.Unhealthy.class,
+                    unhealthy ->
+                        assertThat(unhealthy.reason())
+                            .startsWith("disk writes are failing for " + operation + ": ")));
   }
 
   /// Asserts that the node recovers automatically and continues after the last acknowledged

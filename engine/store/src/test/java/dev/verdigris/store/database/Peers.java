@@ -33,20 +33,18 @@ final class Peers {
   static void sendMissing(Replica from, Replica to) {
     var changesets = new ArrayList<Changeset>();
     from.versionVector()
-        .forEach(
-            (actor, versions) -> {
-              var stored =
-                  to.versionVector().getOrDefault(actor, ActorVersions.EMPTY).completeVersions();
-              versions
-                  .completeVersions()
-                  .minus(stored)
-                  .ranges()
-                  .forEach(
-                      range ->
-                          from.read(
-                              new Need.Whole(actor, VersionRange.of(range.first(), range.last())),
-                              changesets::add));
-            });
+        .forEach((actor, versions) -> {
+          var stored =
+              to.versionVector().getOrDefault(actor, ActorVersions.EMPTY).completeVersions();
+          versions
+              .completeVersions()
+              .minus(stored)
+              .ranges()
+              .forEach(range ->
+                  from.read(
+                      new Need.Whole(actor, VersionRange.of(range.first(), range.last())),
+                      changesets::add));
+        });
     to.apply(changesets);
   }
 
@@ -63,14 +61,12 @@ final class Peers {
   /// Sends all versions, including those that `to` has, and asserts that none is parked.
   static void sendAll(Replica from, Replica to) {
     from.versionVector()
-        .forEach(
-            (actor, versions) -> {
-              var changesets = new ArrayList<Changeset>();
-              from.read(
-                  new Need.Whole(actor, VersionRange.of(1, versions.head().value())),
-                  changesets::add);
-              assertThat(to.apply(changesets).parked()).isEmpty();
-            });
+        .forEach((actor, versions) -> {
+          var changesets = new ArrayList<Changeset>();
+          from.read(
+              new Need.Whole(actor, VersionRange.of(1, versions.head().value())), changesets::add);
+          assertThat(to.apply(changesets).parked()).isEmpty();
+        });
   }
 
   /// Runs [#sendAll] twice between all pairs, to include the writes that replicas make in response.
@@ -85,27 +81,24 @@ final class Peers {
   /// Like [#sendMissing], but also completes partial versions, and asserts that none is parked.
   static void syncMissing(Replica from, Replica to) {
     from.versionVector()
-        .forEach(
-            (actor, sourceVersions) -> {
-              ActorVersions targetVersions =
-                  to.versionVector().getOrDefault(actor, ActorVersions.EMPTY);
-              var needs = new ArrayList<Need>();
-              sourceVersions
-                  .completeVersions()
-                  .minus(targetVersions.completeVersions())
-                  .ranges()
-                  .forEach(
-                      range ->
-                          needs.add(
-                              new Need.Whole(actor, VersionRange.of(range.first(), range.last()))));
-              for (Map.Entry<DbVersion, PartialVersion> partial :
-                  targetVersions.partials().entrySet()) {
-                needs.add(new Need.Part(actor, partial.getKey(), partial.getValue().missing()));
-              }
-              var changesets = new ArrayList<Changeset>();
-              needs.forEach(need -> from.read(need, changesets::add));
-              assertThat(to.apply(changesets).parked()).isEmpty();
-            });
+        .forEach((actor, sourceVersions) -> {
+          ActorVersions targetVersions =
+              to.versionVector().getOrDefault(actor, ActorVersions.EMPTY);
+          var needs = new ArrayList<Need>();
+          sourceVersions
+              .completeVersions()
+              .minus(targetVersions.completeVersions())
+              .ranges()
+              .forEach(range ->
+                  needs.add(new Need.Whole(actor, VersionRange.of(range.first(), range.last()))));
+          for (Map.Entry<DbVersion, PartialVersion> partial :
+              targetVersions.partials().entrySet()) {
+            needs.add(new Need.Part(actor, partial.getKey(), partial.getValue().missing()));
+          }
+          var changesets = new ArrayList<Changeset>();
+          needs.forEach(need -> from.read(need, changesets::add));
+          assertThat(to.apply(changesets).parked()).isEmpty();
+        });
   }
 
   /// Makes a replica roll back whenever it stores a new clock of table `t` that satisfies the

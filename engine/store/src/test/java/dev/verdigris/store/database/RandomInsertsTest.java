@@ -32,27 +32,24 @@ class RandomInsertsTest {
     var clock = new HybridClock(() -> 1_800_000_000_000_000_000L);
     try (Replica replica = Replica.open(ReplicaConfig.memory(new ActorId(0, 1)), clock)) {
       replica.applySchema(List.of("CREATE TABLE guest" + COLUMNS));
-      replica.transact(
-          session -> {
-            session.execute("CREATE TABLE plain" + COLUMNS);
-            session.execute("CREATE TABLE s(a, b)");
-            session.execute("INSERT INTO s VALUES (-3, 'x'), (NULL, 'z'), (-4, 'y'), (-3, 1)");
-            session.execute("INSERT INTO plain VALUES (0, 'zero', 0)");
-            return session.execute("INSERT INTO guest VALUES (0, 'zero', 0)");
-          });
+      replica.transact(session -> {
+        session.execute("CREATE TABLE plain" + COLUMNS);
+        session.execute("CREATE TABLE s(a, b)");
+        session.execute("INSERT INTO s VALUES (-3, 'x'), (NULL, 'z'), (-4, 'y'), (-3, 1)");
+        session.execute("INSERT INTO plain VALUES (0, 'zero', 0)");
+        return session.execute("INSERT INTO guest VALUES (0, 'zero', 0)");
+      });
       for (int i = 0; i < STATEMENTS; i++) {
         String insert = insert();
         boolean isNull = random.nextBoolean();
         boolean clearTables = random.nextInt(10) == 0;
-        replica.transact(
-            session -> {
-              assertThat(outcome(session, insert, "guest", isNull))
-                  .as(insert)
-                  .isEqualTo(outcome(session, insert, "plain", isNull));
-              session.execute("DELETE FROM guest WHERE id NOT IN (-1, 0) AND " + clearTables);
-              return session.execute(
-                  "DELETE FROM plain WHERE id NOT IN (-1, 0) AND " + clearTables);
-            });
+        replica.transact(session -> {
+          assertThat(outcome(session, insert, "guest", isNull))
+              .as(insert)
+              .isEqualTo(outcome(session, insert, "plain", isNull));
+          session.execute("DELETE FROM guest WHERE id NOT IN (-1, 0) AND " + clearTables);
+          return session.execute("DELETE FROM plain WHERE id NOT IN (-1, 0) AND " + clearTables);
+        });
       }
     }
   }
@@ -136,29 +133,28 @@ class RandomInsertsTest {
     return String.join(
         ", ",
         columns.stream()
-            .map(
-                column ->
-                    switch (column) {
-                      case "name", "seat" ->
-                          fromTable
-                              ? oneOf("b", "a", "7")
-                              : oneOf("'a, (b'", "?", "replace('a', 'a', 'c')", "NULL", "?1");
-                      default ->
-                          fromTable
-                              ? oneOf("a", "NULL", "a - 7")
-                              : oneOf(
-                                  "NULL",
-                                  "NULL",
-                                  "?",
-                                  "?",
-                                  "?1",
-                                  "-1",
-                                  "-2",
-                                  "'-5'",
-                                  "'x'",
-                                  "nullif(-1, " + oneOf("-1", "?") + ")",
-                                  "(SELECT min(a) FROM s)");
-                    })
+            .map(column ->
+                switch (column) {
+                  case "name", "seat" ->
+                      fromTable
+                          ? oneOf("b", "a", "7")
+                          : oneOf("'a, (b'", "?", "replace('a', 'a', 'c')", "NULL", "?1");
+                  default ->
+                      fromTable
+                          ? oneOf("a", "NULL", "a - 7")
+                          : oneOf(
+                              "NULL",
+                              "NULL",
+                              "?",
+                              "?",
+                              "?1",
+                              "-1",
+                              "-2",
+                              "'-5'",
+                              "'x'",
+                              "nullif(-1, " + oneOf("-1", "?") + ")",
+                              "(SELECT min(a) FROM s)");
+                })
             .toList());
   }
 

@@ -527,14 +527,12 @@ class RenamingTest {
         a,
         "CREATE TABLE t(id INTEGER PRIMARY KEY)",
         "CREATE TABLE u(id INTEGER PRIMARY KEY, t INTEGER REFERENCES t)");
-    assertThatThrownBy(
-            () ->
-                a.transact(
-                    session -> {
-                      assertThatThrownBy(() -> session.execute("DROP TABLE none, missing CASCADE"))
-                          .hasMessageContaining("no such table");
-                      return session.execute("INSERT INTO u VALUES (1, 1)");
-                    }))
+    assertThatThrownBy(() ->
+            a.transact(session -> {
+              assertThatThrownBy(() -> session.execute("DROP TABLE none, missing CASCADE"))
+                  .hasMessageContaining("no such table");
+              return session.execute("INSERT INTO u VALUES (1, 1)");
+            }))
         .hasMessageContaining("FOREIGN KEY");
   }
 }

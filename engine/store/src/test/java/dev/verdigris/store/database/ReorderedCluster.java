@@ -58,11 +58,10 @@ final class ReorderedCluster implements AutoCloseable {
     nanos += 1_000_000;
     Commit commit =
         replica
-            .<Boolean, RuntimeException>transact(
-                session -> {
-                  List.of(statements).forEach(session::execute);
-                  return true;
-                })
+            .<Boolean, RuntimeException>transact(session -> {
+              List.of(statements).forEach(session::execute);
+              return true;
+            })
             .commit();
     var changesets = new ArrayList<Changeset>();
     replica.readVersion(requireNonNull(commit).version(), changesets::add);
@@ -97,12 +96,11 @@ final class ReorderedCluster implements AutoCloseable {
   void assertInEveryOrder(
       Transaction first, List<Transaction> concurrent, String query, String expected) {
     for (List<Transaction> order : permutations(concurrent)) {
-      withObserver(
-          observer -> {
-            deliver(first, observer);
-            order.forEach(transaction -> deliver(transaction, observer));
-            assertThat(text(observer, query)).as("%s", order).isEqualTo(expected);
-          });
+      withObserver(observer -> {
+        deliver(first, observer);
+        order.forEach(transaction -> deliver(transaction, observer));
+        assertThat(text(observer, query)).as("%s", order).isEqualTo(expected);
+      });
     }
     assertAfterSync(query, expected);
   }

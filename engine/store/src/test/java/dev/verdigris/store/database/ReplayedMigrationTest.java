@@ -69,12 +69,11 @@ class ReplayedMigrationTest {
 
   static Stream<Arguments> ordersAndUnits() {
     return Stream.of(RebuildOrder.RENAME_LAST, RebuildOrder.RENAME_FIRST)
-        .flatMap(
-            order ->
-                Stream.of(
-                    Arguments.of(order, MigrationUnit.STATEMENT, MigrationUnit.MIGRATION),
-                    Arguments.of(order, MigrationUnit.STATEMENT, MigrationUnit.HISTORY),
-                    Arguments.of(order, MigrationUnit.MIGRATION, MigrationUnit.STATEMENT)));
+        .flatMap(order ->
+            Stream.of(
+                Arguments.of(order, MigrationUnit.STATEMENT, MigrationUnit.MIGRATION),
+                Arguments.of(order, MigrationUnit.STATEMENT, MigrationUnit.HISTORY),
+                Arguments.of(order, MigrationUnit.MIGRATION, MigrationUnit.STATEMENT)));
   }
 
   @ParameterizedTest

@@ -59,11 +59,10 @@ final class ReplicaGroup implements AutoCloseable {
   static List<Changeset> run(Replica replica, String... statements) {
     Commit commit =
         replica
-            .transact(
-                session -> {
-                  List.of(statements).forEach(session::execute);
-                  return true;
-                })
+            .transact(session -> {
+              List.of(statements).forEach(session::execute);
+              return true;
+            })
             .commit();
     var changesets = new ArrayList<Changeset>();
     if (commit != null) {

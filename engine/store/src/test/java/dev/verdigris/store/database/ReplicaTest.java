@@ -70,14 +70,13 @@ class ReplicaTest {
   }
 
   private static LocalResult<Long> write(Replica replica, String... statements) {
-    return replica.transact(
-        session -> {
-          long changes = 0;
-          for (String statement : statements) {
-            changes += session.execute(statement);
-          }
-          return changes;
-        });
+    return replica.transact(session -> {
+      long changes = 0;
+      for (String statement : statements) {
+        changes += session.execute(statement);
+      }
+      return changes;
+    });
   }
 
   private static String rows(Replica replica, String query) {
@@ -135,12 +134,11 @@ class ReplicaTest {
     assertThat(result.value()).isEqualTo(2);
     assertThat(result.commit())
         .isNotNull()
-        .satisfies(
-            commit -> {
-              assertThat(commit.version()).isEqualTo(new DbVersion(1));
-              assertThat(commit.lastSeq()).isEqualTo(new Seq(1));
-              assertThat(commit.actorVersions()).isEqualTo(versionsOfFirst(one));
-            });
+        .satisfies(commit -> {
+          assertThat(commit.version()).isEqualTo(new DbVersion(1));
+          assertThat(commit.lastSeq()).isEqualTo(new Seq(1));
+          assertThat(commit.actorVersions()).isEqualTo(versionsOfFirst(one));
+        });
   }
 
   @Test
@@ -218,19 +216,17 @@ class ReplicaTest {
   @Test
   void orRollbackAbortsWholeTransaction() {
     write(one, "INSERT INTO t VALUES (1, 'x', 2)");
-    assertThatThrownBy(
-            () ->
-                one.transact(
-                    session -> {
-                      session.execute("INSERT INTO t VALUES (2, 'lost', 0)");
-                      Statement update = session.prepare("UPDATE t SET a = 'prepared before'");
-                      assertThatThrownBy(
-                              () -> session.execute("INSERT OR ROLLBACK INTO t VALUES (1, 'y', 0)"))
-                          .isInstanceOf(SqliteException.class);
-                      assertThatThrownBy(() -> session.execute("UPDATE t SET a = 'astray'"))
-                          .isInstanceOf(TransactionRolledBackException.class);
-                      return update.step();
-                    }))
+    assertThatThrownBy(() ->
+            one.transact(session -> {
+              session.execute("INSERT INTO t VALUES (2, 'lost', 0)");
+              Statement update = session.prepare("UPDATE t SET a = 'prepared before'");
+              assertThatThrownBy(
+                      () -> session.execute("INSERT OR ROLLBACK INTO t VALUES (1, 'y', 0)"))
+                  .isInstanceOf(SqliteException.class);
+              assertThatThrownBy(() -> session.execute("UPDATE t SET a = 'astray'"))
+                  .isInstanceOf(TransactionRolledBackException.class);
+              return update.step();
+            }))
         .isInstanceOf(SqliteException.class)
         .hasMessageContaining("rolled back");
     assertThat(rows(one, "SELECT * FROM t")).isEqualTo("1,x,2");
@@ -242,11 +238,10 @@ class ReplicaTest {
     write(one, "INSERT INTO t VALUES (1, 'x', 2)");
     two.core()
         .transactions()
-        .beforeCommit(
-            () -> {
-              assertThat(rows(two, "SELECT count(*) FROM t")).as("written already").isEqualTo("1");
-              throw new IllegalStateException("the power fails");
-            });
+        .beforeCommit(() -> {
+          assertThat(rows(two, "SELECT count(*) FROM t")).as("written already").isEqualTo("1");
+          throw new IllegalStateException("the power fails");
+        });
     assertThatThrownBy(() -> two.apply(all(one))).hasMessage("the power fails");
     assertThatThrownBy(() -> write(two, "INSERT INTO t VALUES (2, 'y', 2)"))
         .hasMessage("the power fails");
@@ -310,16 +305,14 @@ class ReplicaTest {
         "DROP TABLE crsql_changes"
       })
   void clientsCannotTouchTransactionsSettingsOrInternalObjects(String sql) {
-    assertThatThrownBy(
-            () ->
-                one.transact(
-                    session -> {
-                      try {
-                        return session.execute(sql);
-                      } finally {
-                        assertThat(session.denialReason()).as(sql).isNotNull();
-                      }
-                    }))
+    assertThatThrownBy(() ->
+            one.transact(session -> {
+              try {
+                return session.execute(sql);
+              } finally {
+                assertThat(session.denialReason()).as(sql).isNotNull();
+              }
+            }))
         .isInstanceOf(SqliteException.class)
         .hasMessageContaining("not authorized");
   }
@@ -386,25 +379,22 @@ class ReplicaTest {
       })
   void sessionWithForbiddenSchemaChangesCanOnlyWriteRows(String sql) {
     write(one, "CREATE TABLE mine(x, z)", "CREATE INDEX mine_x ON mine(x)");
-    one.transact(
-        session -> {
-          // The statement cache must not serve this to the next client.
-          session.prepare(sql).close();
-          return true;
-        });
+    one.transact(session -> {
+      // The statement cache must not serve this to the next client.
+      session.prepare(sql).close();
+      return true;
+    });
 
-    assertThatThrownBy(
-            () ->
-                one.transact(
-                    session -> {
-                      session.forbidSchemaChanges("only for some");
-                      session.execute("INSERT INTO mine VALUES (1, 2)");
-                      try {
-                        return session.execute(sql);
-                      } finally {
-                        assertThat(session.denialReason()).as(sql).isEqualTo("only for some");
-                      }
-                    }))
+    assertThatThrownBy(() ->
+            one.transact(session -> {
+              session.forbidSchemaChanges("only for some");
+              session.execute("INSERT INTO mine VALUES (1, 2)");
+              try {
+                return session.execute(sql);
+              } finally {
+                assertThat(session.denialReason()).as(sql).isEqualTo("only for some");
+              }
+            }))
         .isInstanceOf(SqliteException.class)
         .hasMessageContaining("not authorized");
 
@@ -573,11 +563,10 @@ class ReplicaTest {
 
     assertThat(strict.apply(all(one)).parked())
         .singleElement()
-        .satisfies(
-            parked -> {
-              assertThat(parked.version()).isEqualTo(new DbVersion(2));
-              assertThat(parked.reason()).as("not a broken constraint").contains("malformed JSON");
-            });
+        .satisfies(parked -> {
+          assertThat(parked.version()).isEqualTo(new DbVersion(2));
+          assertThat(parked.reason()).as("not a broken constraint").contains("malformed JSON");
+        });
     assertThat(rows(strict, "SELECT id FROM t")).isEqualTo("1 4");
     assertThat(strict.versionVector()).as("it is not fetched again").isEqualTo(one.versionVector());
     assertThat(read(strict, new Need.Whole(one.actor(), VersionRange.of(1, 3))))

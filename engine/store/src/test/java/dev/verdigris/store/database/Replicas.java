@@ -12,11 +12,10 @@ final class Replicas {
 
   /// Runs the statements in one transaction.
   static void write(Replica replica, String... statements) {
-    replica.transact(
-        session -> {
-          List.of(statements).forEach(session::execute);
-          return true;
-        });
+    replica.transact(session -> {
+      List.of(statements).forEach(session::execute);
+      return true;
+    });
   }
 
   /// Asserts that the rows, clocks, version log and version vector of each replica are consistent,

@@ -85,15 +85,14 @@ class SchemaArrivalOrderTest {
     List<Transaction> transactions =
         List.of(statements).stream().map(sql -> cluster.run(a, sql)).toList();
     for (List<Transaction> order : permutations(transactions)) {
-      cluster.withObserver(
-          observer -> {
-            deliver(creation, observer);
-            for (Transaction transaction : order) {
-              assertThat(deliver(transaction, observer)).as("%s", order).isEmpty();
-              assertThat(text(observer, NAMES)).as("%s", order).doesNotContain("_2");
-            }
-            assertThat(text(observer, NAMES)).as("%s", order).isEqualTo(finalNames);
-          });
+      cluster.withObserver(observer -> {
+        deliver(creation, observer);
+        for (Transaction transaction : order) {
+          assertThat(deliver(transaction, observer)).as("%s", order).isEmpty();
+          assertThat(text(observer, NAMES)).as("%s", order).doesNotContain("_2");
+        }
+        assertThat(text(observer, NAMES)).as("%s", order).isEqualTo(finalNames);
+      });
     }
   }
 

@@ -205,13 +205,12 @@ class SchemaConvergenceTest {
 
   /// Writes to the tables and columns that the replica currently has.
   private void write(Replica replica, Random random) {
-    replica.transact(
-        session -> {
-          for (int statements = 1 + random.nextInt(3); statements > 0; statements--) {
-            execute(session, random);
-          }
-          return 0L;
-        });
+    replica.transact(session -> {
+      for (int statements = 1 + random.nextInt(3); statements > 0; statements--) {
+        execute(session, random);
+      }
+      return 0L;
+    });
   }
 
   private void execute(LocalSession session, Random random) {

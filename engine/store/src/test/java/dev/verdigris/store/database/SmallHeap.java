@@ -59,16 +59,15 @@ final class SmallHeap {
   }
 
   private static void insert(Replica replica, String key, int rows) {
-    replica.transact(
-        session -> {
-          session.execute(
-              "WITH RECURSIVE n(i) AS (VALUES (1) UNION ALL SELECT i + 1 FROM n "
-                  + "WHERE i < "
-                  + rows
-                  + ") INSERT INTO t SELECT "
-                  + key
-                  + ", i FROM n");
-          return true;
-        });
+    replica.transact(session -> {
+      session.execute(
+          "WITH RECURSIVE n(i) AS (VALUES (1) UNION ALL SELECT i + 1 FROM n "
+              + "WHERE i < "
+              + rows
+              + ") INSERT INTO t SELECT "
+              + key
+              + ", i FROM n");
+      return true;
+    });
   }
 }

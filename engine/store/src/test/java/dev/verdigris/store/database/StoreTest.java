@@ -102,9 +102,8 @@ class StoreTest {
     try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
       List<Future<Long>> writes =
           LongStream.range(0, 200)
-              .mapToObj(
-                  i ->
-                      threads.submit(() -> execute(store, "INSERT INTO t VALUES (" + i + ", 'x')")))
+              .mapToObj(i ->
+                  threads.submit(() -> execute(store, "INSERT INTO t VALUES (" + i + ", 'x')")))
               .toList();
       assertThat(writes)
           .allSatisfy(write -> assertThat(write).succeedsWithin(Duration.ofSeconds(60)));
@@ -120,14 +119,13 @@ class StoreTest {
   @Test
   void exceptionFromWorkPropagatesUnchangedAndRollsBack() {
     Store store = open(1, JOBS_MAX);
-    assertThatThrownBy(
-            () ->
-                store.transact(
-                    Deadline.NONE,
-                    session -> {
-                      session.execute("INSERT INTO t VALUES (1, 'x')");
-                      throw new IOException("the client went away");
-                    }))
+    assertThatThrownBy(() ->
+            store.transact(
+                Deadline.NONE,
+                session -> {
+                  session.execute("INSERT INTO t VALUES (1, 'x')");
+                  throw new IOException("the client went away");
+                }))
         .isExactlyInstanceOf(IOException.class)
         .hasMessage("the client went away");
     assertThat(query(store, "SELECT count(*) FROM t")).isEqualTo("0");
@@ -173,11 +171,10 @@ class StoreTest {
     Eventually.await().until(() -> Long.valueOf(7).equals(store.tryQueryInline(quick)));
     // A single slow query does not disable the pool.
     Eventually.await()
-        .until(
-            () ->
-                store.tryQueryInline(quick) != null
-                    && store.tryQueryInline(slow) == null
-                    && store.tryQueryInline(quick) != null);
+        .until(() ->
+            store.tryQueryInline(quick) != null
+                && store.tryQueryInline(slow) == null
+                && store.tryQueryInline(quick) != null);
     assertThat(store.query(Deadline.NONE, slow)).isEqualTo(1_000_000);
   }
 
@@ -295,24 +292,22 @@ class StoreTest {
     Store store = open(1, JOBS_MAX);
     String endless = "WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n) SELECT sum(i) FROM n";
     Deadline soon = Deadline.after(Duration.ofMillis(500));
-    assertThatThrownBy(
-            () ->
-                store.query(
-                    soon,
-                    session -> {
-                      try (Statement row = session.prepare(endless)) {
-                        return row.step();
-                      }
-                    }))
+    assertThatThrownBy(() ->
+            store.query(
+                soon,
+                session -> {
+                  try (Statement row = session.prepare(endless)) {
+                    return row.step();
+                  }
+                }))
         .isInstanceOfSatisfying(SqliteException.class, e -> assertThat(e.isInterrupted()).isTrue());
-    assertThatThrownBy(
-            () ->
-                store.transact(
-                    Deadline.after(Duration.ofMillis(500)),
-                    session -> {
-                      session.execute("INSERT INTO t VALUES (1, 'x')");
-                      return session.execute(endless);
-                    }))
+    assertThatThrownBy(() ->
+            store.transact(
+                Deadline.after(Duration.ofMillis(500)),
+                session -> {
+                  session.execute("INSERT INTO t VALUES (1, 'x')");
+                  return session.execute(endless);
+                }))
         .isInstanceOfSatisfying(SqliteException.class, e -> assertThat(e.isInterrupted()).isTrue());
     assertThat(query(store, "SELECT count(*) FROM t")).isEqualTo("0");
     assertThat(execute(store, "INSERT INTO t VALUES (1, 'x')")).isEqualTo(1);
@@ -325,25 +320,21 @@ class StoreTest {
     var release = new CountDownLatch(1);
     try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
       Future<?> blocker =
-          threads.submit(
-              () ->
-                  store.transact(
-                      Deadline.NONE,
-                      _ -> {
-                        running.countDown();
-                        release.await();
-                        return 0;
-                      }));
+          threads.submit(() ->
+              store.transact(
+                  Deadline.NONE,
+                  _ -> {
+                    running.countDown();
+                    release.await();
+                    return 0;
+                  }));
       running.await();
       List<Future<Long>> others =
-          Stream.generate(
-                  () ->
-                      threads.submit(
-                          () ->
-                              store
-                                  .transact(
-                                      Deadline.after(Duration.ofNanos(1)), LocalSession::changes)
-                                  .value()))
+          Stream.generate(() ->
+                  threads.submit(() ->
+                      store
+                          .transact(Deadline.after(Duration.ofNanos(1)), LocalSession::changes)
+                          .value()))
               .limit(3)
               .toList();
       // One of them gets the only queue slot, and times out although the writer is still blocked.
@@ -526,12 +517,11 @@ class StoreTest {
   }
 
   private static long pragma(Store store, String name) {
-    return store.onWriter(
-        replica -> {
-          try (Statement value = replica.connection().prepare("PRAGMA " + name)) {
-            value.step();
-            return value.columnLong(0);
-          }
-        });
+    return store.onWriter(replica -> {
+      try (Statement value = replica.connection().prepare("PRAGMA " + name)) {
+        value.step();
+        return value.columnLong(0);
+      }
+    });
   }
 }

@@ -61,12 +61,11 @@ class StoredRowRelianceTest {
       replica.transact(session -> session.execute("INSERT INTO t VALUES (1, 'a')"));
       replica.transact(session -> session.execute("INSERT INTO quiet VALUES (1)"));
       var result =
-          replica.transact(
-              session -> {
-                session.requireReplicatedTables(true);
-                session.execute(first);
-                return session.execute(second);
-              });
+          replica.transact(session -> {
+            session.requireReplicatedTables(true);
+            session.execute(first);
+            return session.execute(second);
+          });
       return requireNonNull(result.commit()).reliesOnStoredRows();
     }
   }

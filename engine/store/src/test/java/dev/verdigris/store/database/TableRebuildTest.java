@@ -327,14 +327,13 @@ class TableRebuildTest {
   @Test
   void rollbackToASavepointInsideARebuildKeepsBothTables() {
     List<String> steps = rebuild(SAME_COLUMNS, "* FROM t");
-    a.transact(
-        session -> {
-          steps.subList(0, 3).forEach(session::execute);
-          session.savepoint("copied");
-          steps.subList(3, 5).forEach(session::execute);
-          session.rollbackTo("copied");
-          return true;
-        });
+    a.transact(session -> {
+      steps.subList(0, 3).forEach(session::execute);
+      session.savepoint("copied");
+      steps.subList(3, 5).forEach(session::execute);
+      session.rollbackTo("copied");
+      return true;
+    });
 
     assertOnAll("SELECT count(*) FROM t JOIN new_t USING (id)", "3");
   }
@@ -563,9 +562,8 @@ class TableRebuildTest {
   /// Returns the columns in their order, each with its values and their types.
   private static List<String> dump(Connection connection) {
     return connection.query("SELECT name FROM pragma_table_info('t')").texts().stream()
-        .map(
-            name ->
-                name + connection.query("SELECT quote(" + name + ") FROM t ORDER BY id").texts())
+        .map(name ->
+            name + connection.query("SELECT quote(" + name + ") FROM t ORDER BY id").texts())
         .toList();
   }
 }

@@ -110,22 +110,21 @@ class UniqueConvergenceTest {
   }
 
   private static void write(Replica replica, Random random) {
-    replica.transact(
-        session -> {
-          for (int statements = 1 + random.nextInt(4); statements > 0; statements--) {
-            try {
-              session.execute(
-                  switch (random.nextInt(5)) {
-                    case 0, 1 -> person(random);
-                    case 2, 3 -> item(random);
-                    default -> seat(random);
-                  });
-            } catch (SqliteException e) {
-              assertThat(e.isConstraint()).as(e.message()).isTrue();
-            }
-          }
-          return 0L;
-        });
+    replica.transact(session -> {
+      for (int statements = 1 + random.nextInt(4); statements > 0; statements--) {
+        try {
+          session.execute(
+              switch (random.nextInt(5)) {
+                case 0, 1 -> person(random);
+                case 2, 3 -> item(random);
+                default -> seat(random);
+              });
+        } catch (SqliteException e) {
+          assertThat(e.isConstraint()).as(e.message()).isTrue();
+        }
+      }
+      return 0L;
+    });
   }
 
   private static String person(Random random) {

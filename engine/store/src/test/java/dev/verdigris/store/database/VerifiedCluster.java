@@ -144,13 +144,8 @@ final class VerifiedCluster implements AutoCloseable {
             .listTables()
             .getFirst();
     return VersionBarrier.await(access, table).entrySet().stream()
-        .map(
-            each ->
-                each.getKey().low()
-                    + " "
-                    + each.getValue().state()
-                    + " "
-                    + each.getValue().detail())
+        .map(each ->
+            each.getKey().low() + " " + each.getValue().state() + " " + each.getValue().detail())
         .toList();
   }
 

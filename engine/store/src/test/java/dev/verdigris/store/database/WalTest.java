@@ -99,20 +99,19 @@ class WalTest {
     var running = new CountDownLatch(1);
     try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
       Future<Long> query =
-          threads.submit(
-              () ->
-                  store.query(
-                      Deadline.NONE,
-                      session -> {
-                        try (Statement row = session.prepare(ENDLESS)) {
-                          long rows = 0;
-                          while (row.step()) {
-                            running.countDown();
-                            rows++;
-                          }
-                          return rows;
-                        }
-                      }));
+          threads.submit(() ->
+              store.query(
+                  Deadline.NONE,
+                  session -> {
+                    try (Statement row = session.prepare(ENDLESS)) {
+                      long rows = 0;
+                      while (row.step()) {
+                        running.countDown();
+                        rows++;
+                      }
+                      return rows;
+                    }
+                  }));
       running.await();
       while (store.stats().wal().bytes() < THRESHOLD_BYTES + 200_000) {
         write();

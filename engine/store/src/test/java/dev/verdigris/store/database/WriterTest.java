@@ -82,18 +82,17 @@ class WriterTest {
       // The maintenance thread would announce it within a second, so three in a row must succeed.
       var consecutive = new AtomicInteger();
       Eventually.await()
-          .until(
-              () -> {
-                events.clear();
-                var writer = new CompletableFuture<Thread>();
-                store.transactAsync(
-                    Deadline.NONE,
-                    WriterTest::write,
-                    true,
-                    _ -> writer.complete(Thread.currentThread()));
-                boolean isAnnounced = writer.join() == Thread.currentThread() && !events.isEmpty();
-                return consecutive.updateAndGet(count -> isAnnounced ? count + 1 : 0) == 3;
-              });
+          .until(() -> {
+            events.clear();
+            var writer = new CompletableFuture<Thread>();
+            store.transactAsync(
+                Deadline.NONE,
+                WriterTest::write,
+                true,
+                _ -> writer.complete(Thread.currentThread()));
+            boolean isAnnounced = writer.join() == Thread.currentThread() && !events.isEmpty();
+            return consecutive.updateAndGet(count -> isAnnounced ? count + 1 : 0) == 3;
+          });
     }
   }
 
@@ -137,21 +136,18 @@ class WriterTest {
   void smallTransactionRunsInlineAndSlowOneMovesToWriter() {
     try (Store store = open()) {
       Eventually.await()
-          .until(
-              () ->
-                  threadsOfSmallTransaction(store, "SELECT 1")
-                      .equals(List.of(Thread.currentThread())));
+          .until(() ->
+              threadsOfSmallTransaction(store, "SELECT 1").equals(List.of(Thread.currentThread())));
       Eventually.await()
-          .until(
-              () -> {
-                List<Thread> threads =
-                    threadsOfSmallTransaction(
-                        store,
-                        "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i <"
-                            + " 100000) SELECT max(i) FROM n");
-                return threads.getFirst() == Thread.currentThread()
-                    && threads.getLast().getName().equals("writer");
-              });
+          .until(() -> {
+            List<Thread> threads =
+                threadsOfSmallTransaction(
+                    store,
+                    "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i <"
+                        + " 100000) SELECT max(i) FROM n");
+            return threads.getFirst() == Thread.currentThread()
+                && threads.getLast().getName().equals("writer");
+          });
     }
   }
 

@@ -25,14 +25,13 @@ class ReaderPoolTest {
       // Requests and reads alternate, because a reader that finds a job keeps its connection.
       var polls = new AtomicInteger();
       Eventually.await()
-          .untilAsserted(
-              () -> {
-                if (polls.getAndIncrement() % 2 == 0) {
-                  pool.closeIdleConnections();
-                  fail("not read yet");
-                }
-                assertThat(read(pool)).isNotSameAs(first);
-              });
+          .untilAsserted(() -> {
+            if (polls.getAndIncrement() % 2 == 0) {
+              pool.closeIdleConnections();
+              fail("not read yet");
+            }
+            assertThat(read(pool)).isNotSameAs(first);
+          });
     }
   }
 

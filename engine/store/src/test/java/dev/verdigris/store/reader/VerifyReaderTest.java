@@ -32,23 +32,21 @@ class VerifyReaderTest {
       // Requests and reads alternate, because a reader that finds a job keeps its connection.
       var polls = new AtomicInteger();
       Eventually.await()
-          .untilAsserted(
-              () -> {
-                if (polls.getAndIncrement() % 2 == 0) {
-                  reader.closeIdleConnection();
-                  fail("not read yet");
-                }
-                assertThat(listTables(reader)).isNotSameAs(first);
-              });
+          .untilAsserted(() -> {
+            if (polls.getAndIncrement() % 2 == 0) {
+              reader.closeIdleConnection();
+              fail("not read yet");
+            }
+            assertThat(listTables(reader)).isNotSameAs(first);
+          });
     }
   }
 
   private static ContentReader listTables(VerifyReader reader) {
-    return reader.read(
-        content -> {
-          var list = (VerifyResponse.TableList) content.read(new VerifyRequest.ListTables());
-          assertThat(list.tables()).hasSize(1);
-          return content;
-        });
+    return reader.read(content -> {
+      var list = (VerifyResponse.TableList) content.read(new VerifyRequest.ListTables());
+      assertThat(list.tables()).hasSize(1);
+      return content;
+    });
   }
 }

@@ -38,11 +38,10 @@ public final class TestStores {
   }
 
   public static HybridClock systemClock() {
-    return new HybridClock(
-        () -> {
-          Instant now = Instant.now();
-          return now.getEpochSecond() * 1_000_000_000L + now.getNano();
-        });
+    return new HybridClock(() -> {
+      Instant now = Instant.now();
+      return now.getEpochSecond() * 1_000_000_000L + now.getNano();
+    });
   }
 
   public static StoreConfig config(Path file, ActorId actor, int readers, long walThresholdBytes) {
@@ -123,13 +122,12 @@ public final class TestStores {
   public static List<Need> missing(
       SortedMap<ActorId, ActorVersions> source, SortedMap<ActorId, ActorVersions> target) {
     var needs = new ArrayList<Need>();
-    source.forEach(
-        (actor, versions) -> {
-          var known = target.getOrDefault(actor, ActorVersions.EMPTY).completeVersions();
-          for (var range : versions.completeVersions().minus(known).ranges()) {
-            needs.add(new Need.Whole(actor, VersionRange.of(range.first(), range.last())));
-          }
-        });
+    source.forEach((actor, versions) -> {
+      var known = target.getOrDefault(actor, ActorVersions.EMPTY).completeVersions();
+      for (var range : versions.completeVersions().minus(known).ranges()) {
+        needs.add(new Need.Whole(actor, VersionRange.of(range.first(), range.last())));
+      }
+    });
     return needs;
   }
 

@@ -147,17 +147,16 @@ final class UserRecords {
     String id = accountOf(name);
     var origins = new ArrayList<>(List.of(origin(id, CREATION, CREATION, name)));
     below(id)
-        .forEach(
-            (key, value) -> {
-              String property = key.substring(id.length());
-              if (!property.startsWith(ORIGIN) && !property.equals(POLICY_MARK)) {
-                String item =
-                    property.startsWith("token/") && !property.equals(EXPIRY)
-                        ? "token " + idOf(TokenHash.parse(value))
-                        : property.replaceFirst("/", " ");
-                origins.add(origin(id, property, item, value));
-              }
-            });
+        .forEach((key, value) -> {
+          String property = key.substring(id.length());
+          if (!property.startsWith(ORIGIN) && !property.equals(POLICY_MARK)) {
+            String item =
+                property.startsWith("token/") && !property.equals(EXPIRY)
+                    ? "token " + idOf(TokenHash.parse(value))
+                    : property.replaceFirst("/", " ");
+            origins.add(origin(id, property, item, value));
+          }
+        });
     return origins;
   }
 
@@ -209,12 +208,11 @@ final class UserRecords {
   void removeRevoked(Set<String> revoked) {
     for (String name : revoked.isEmpty() ? List.<String>of() : names()) {
       fingerprints(name)
-          .forEach(
-              (fingerprint, key) -> {
-                if (revoked.contains(fingerprint)) {
-                  records.remove(key);
-                }
-              });
+          .forEach((fingerprint, key) -> {
+            if (revoked.contains(fingerprint)) {
+              records.remove(key);
+            }
+          });
     }
   }
 

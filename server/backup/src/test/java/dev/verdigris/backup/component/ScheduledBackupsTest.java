@@ -178,23 +178,15 @@ class ScheduledBackupsTest {
               "me",
               "hidden");
       assertThat(names(bucket)).containsExactly("state-a-20260501T120000Z.db");
-      assertThatThrownBy(
-              () ->
-                  names(
-                      new BackupConfig.Bucket(
-                          bucket.endpoint(), null, "us-east-1", "b", "", "me", "hidden")))
+      assertThatThrownBy(() ->
+              names(
+                  new BackupConfig.Bucket(
+                      bucket.endpoint(), null, "us-east-1", "b", "", "me", "hidden")))
           .isInstanceOf(IOException.class);
-      assertThatThrownBy(
-              () ->
-                  names(
-                      new BackupConfig.Bucket(
-                          bucket.endpoint(),
-                          backupDirectory,
-                          "us-east-1",
-                          "b",
-                          "",
-                          "me",
-                          "hidden")))
+      assertThatThrownBy(() ->
+              names(
+                  new BackupConfig.Bucket(
+                      bucket.endpoint(), backupDirectory, "us-east-1", "b", "", "me", "hidden")))
           .isInstanceOf(IOException.class)
           .hasMessageContaining("backup.s3.ca_file");
     } finally {

@@ -72,11 +72,10 @@ final class MigrationTask implements AutoCloseable {
               () -> {
                 rows.transact(
                     Stream.of("consul_services", "consul_checks")
-                        .map(
-                            table ->
-                                Statement.of(
-                                    "DELETE FROM " + table + " WHERE node = ? AND source IS NULL",
-                                    name))
+                        .map(table ->
+                            Statement.of(
+                                "DELETE FROM " + table + " WHERE node = ? AND source IS NULL",
+                                name))
                         .toList());
                 return true;
               });

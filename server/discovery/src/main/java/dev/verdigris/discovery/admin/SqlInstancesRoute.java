@@ -54,10 +54,9 @@ public final class SqlInstancesRoute {
     List<String> nodes = request.parameters().getOrDefault("node", List.of());
     boolean onlyFailing = request.parameters().containsKey("failing");
     return respond(
-        select(
-            each ->
-                (nodes.isEmpty() || nodes.contains(each.node().name()))
-                    && !(onlyFailing && each.status() == Status.PASSING)),
+        select(each ->
+            (nodes.isEmpty() || nodes.contains(each.node().name()))
+                && !(onlyFailing && each.status() == Status.PASSING)),
         catalog.isComplete(Topic.Listing.ALL) ? "" : catalog.incompleteReason());
   }
 

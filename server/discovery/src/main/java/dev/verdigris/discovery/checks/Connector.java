@@ -85,9 +85,8 @@ final class Connector {
   /// Continues on the event loop with a result from another thread, or fails the attempt.
   private <T> void await(CompletableFuture<T> result, Attempt attempt, Consumer<T> next) {
     var _ =
-        result.whenComplete(
-            (value, failure) ->
-                post(failure == null ? () -> next.accept(value) : () -> attempt.fail(failure)));
+        result.whenComplete((value, failure) ->
+            post(failure == null ? () -> next.accept(value) : () -> attempt.fail(failure)));
   }
 
   /// Runs a task on the event loop, unless that has stopped.
@@ -114,24 +113,22 @@ final class Connector {
             .disableResolver()
             .connect(new InetSocketAddress(addresses.getFirst(), target.port()));
     Channel channel = connecting.channel();
-    attempt.whenDone(
-        () -> {
-          if (channel.isRegistered()) {
-            var _ = channel.close();
+    attempt.whenDone(() -> {
+      if (channel.isRegistered()) {
+        var _ = channel.close();
+      }
+    });
+    var _ =
+        connecting.addListener(done -> {
+          if (done.isSuccess()) {
+            attempt.markConnected();
+            secure(channel, target, attempt, onConnected);
+          } else if (addresses.size() > 1) {
+            connect(addresses.subList(1, addresses.size()), target, attempt, onConnected);
+          } else {
+            attempt.fail(done.cause());
           }
         });
-    var _ =
-        connecting.addListener(
-            done -> {
-              if (done.isSuccess()) {
-                attempt.markConnected();
-                secure(channel, target, attempt, onConnected);
-              } else if (addresses.size() > 1) {
-                connect(addresses.subList(1, addresses.size()), target, attempt, onConnected);
-              } else {
-                attempt.fail(done.cause());
-              }
-            });
   }
 
   private void secure(
@@ -153,15 +150,14 @@ final class Connector {
       var _ =
           handler
               .handshakeFuture()
-              .addListener(
-                  done -> {
-                    if (done.isSuccess()) {
-                      channel.pipeline().remove(failures);
-                      proceed(channel, attempt, onConnected);
-                    } else {
-                      attempt.fail(done.cause());
-                    }
-                  });
+              .addListener(done -> {
+                if (done.isSuccess()) {
+                  channel.pipeline().remove(failures);
+                  proceed(channel, attempt, onConnected);
+                } else {
+                  attempt.fail(done.cause());
+                }
+              });
     } catch (SSLException | IllegalArgumentException failure) {
       attempt.fail(failure);
     }

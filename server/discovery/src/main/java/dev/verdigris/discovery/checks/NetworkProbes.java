@@ -70,19 +70,18 @@ public final class NetworkProbes implements Probes, AutoCloseable {
       Consumer<ProbePlan.Outcome> onResult) {
     Thread.ofVirtual()
         .name("peer-check")
-        .start(
-            () -> {
-              List<InetAddress> allowed = PortProber.resolve(address, isOwnerOnLoopback);
-              try {
-                if (allowed.isEmpty()) {
-                  onResult.accept(ProbePlan.Outcome.INCONCLUSIVE);
-                } else {
-                  runner().runForPeer(probe, allowed, onResult);
-                }
-              } catch (NodeStoppingException _) {
-                // No result is needed any more.
-              }
-            });
+        .start(() -> {
+          List<InetAddress> allowed = PortProber.resolve(address, isOwnerOnLoopback);
+          try {
+            if (allowed.isEmpty()) {
+              onResult.accept(ProbePlan.Outcome.INCONCLUSIVE);
+            } else {
+              runner().runForPeer(probe, allowed, onResult);
+            }
+          } catch (NodeStoppingException _) {
+            // No result is needed any more.
+          }
+        });
   }
 
   @Override

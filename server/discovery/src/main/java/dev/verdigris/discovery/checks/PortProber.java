@@ -69,14 +69,13 @@ final class PortProber {
 
       Thread.ofVirtual()
           .name("peer-probe")
-          .start(
-              () -> {
-                try {
-                  onResult.accept(connect(endpoint, isOwnerOnLoopback));
-                } finally {
-                  slots.release();
-                }
-              });
+          .start(() -> {
+            try {
+              onResult.accept(connect(endpoint, isOwnerOnLoopback));
+            } finally {
+              slots.release();
+            }
+          });
     }
   }
 

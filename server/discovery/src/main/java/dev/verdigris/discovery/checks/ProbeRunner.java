@@ -50,11 +50,10 @@ public final class ProbeRunner implements AutoCloseable {
   /// @return an action that stops the probe. A result may still arrive afterwards
   public Runnable start(Probe.Periodic probe, Consumer<ProbeResult> onResult) {
     var task = new Task(probe, onResult);
-    connector.post(
-        () -> {
-          tasks.add(task);
-          task.schedule(0);
-        });
+    connector.post(() -> {
+      tasks.add(task);
+      task.schedule(0);
+    });
     return () -> connector.post(task::cancel);
   }
 
@@ -63,13 +62,11 @@ public final class ProbeRunner implements AutoCloseable {
   ///
   /// @param addresses the only addresses to connect to; not empty
   void runForPeer(Probe.Periodic probe, List<InetAddress> addresses, Consumer<Outcome> onResult) {
-    connector.post(
-        () -> {
-          var attempt = Attempt.ofPeer(subject(probe), addresses, onResult);
-          boolean isPlainTcp = probe instanceof Probe.Tcp tcp && tcp.tls() == null;
-          begin(
-              probe, isPlainTcp ? TcpProbe.RESPONSE_TIMEOUT : probe.schedule().timeout(), attempt);
-        });
+    connector.post(() -> {
+      var attempt = Attempt.ofPeer(subject(probe), addresses, onResult);
+      boolean isPlainTcp = probe instanceof Probe.Tcp tcp && tcp.tls() == null;
+      begin(probe, isPlainTcp ? TcpProbe.RESPONSE_TIMEOUT : probe.schedule().timeout(), attempt);
+    });
   }
 
   private void begin(Probe.Periodic probe, Duration timeout, Attempt attempt) {

@@ -23,17 +23,16 @@ final class ScriptProbe {
         Thread.ofPlatform()
             .daemon()
             .name("check-script")
-            .start(
-                () -> {
-                  try {
-                    ProbeResult result = run(probe);
-                    connector.post(() -> attempt.finish(result));
-                  } catch (IOException failure) {
-                    connector.post(() -> attempt.fail(failure));
-                  } catch (InterruptedException _) {
-                    // The attempt has timed out or was cancelled.
-                  }
-                });
+            .start(() -> {
+              try {
+                ProbeResult result = run(probe);
+                connector.post(() -> attempt.finish(result));
+              } catch (IOException failure) {
+                connector.post(() -> attempt.fail(failure));
+              } catch (InterruptedException _) {
+                // The attempt has timed out or was cancelled.
+              }
+            });
     attempt.whenDone(thread::interrupt);
   }
 

@@ -160,9 +160,8 @@ record CatalogRecords(Name origin) {
   static Answer metadataOf(Node node) {
     var records = new ArrayList<Rdata>();
     node.meta()
-        .forEach(
-            (key, value) ->
-                records.add(Rdata.text(key.startsWith("rfc1035-") ? value : key + "=" + value)));
+        .forEach((key, value) ->
+            records.add(Rdata.text(key.startsWith("rfc1035-") ? value : key + "=" + value)));
     return Answer.of(RecordSet.of(records));
   }
 

@@ -53,16 +53,11 @@ public record DnsConfig(
   public DnsConfig withZoneQuery(String name, String query) {
     List<SqlZone> changed =
         zones.stream()
-            .map(
-                zone ->
-                    zone.name().equals(name)
-                        ? new SqlZone(
-                            name,
-                            query,
-                            zone.ttlSeconds(),
-                            zone.onlyRoutable(),
-                            zone.onlyKnownHosts())
-                        : zone)
+            .map(zone ->
+                zone.name().equals(name)
+                    ? new SqlZone(
+                        name, query, zone.ttlSeconds(), zone.onlyRoutable(), zone.onlyKnownHosts())
+                    : zone)
             .toList();
     return new DnsConfig(
         addresses,

@@ -81,10 +81,8 @@ final class DnsService implements AutoCloseable {
           zones.stream()
               .filter(zone -> zone.config().equals(definition))
               .findFirst()
-              .orElseGet(
-                  () ->
-                      SqlZone.start(
-                          definition, catalog, hosts, liveQueries.get(), SqlZone.ROWS_MAX)));
+              .orElseGet(() ->
+                  SqlZone.start(definition, catalog, hosts, liveQueries.get(), SqlZone.ROWS_MAX)));
     }
     return List.copyOf(next);
   }

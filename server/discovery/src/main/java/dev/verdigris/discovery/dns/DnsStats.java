@@ -37,15 +37,14 @@ final class DnsStats {
 
   List<Metric> metrics() {
     var metrics = new ArrayList<Metric>();
-    RCODES.forEach(
-        (rcode, name) ->
-            metrics.add(
-                new Metric(
-                    Metric.Kind.COUNTER,
-                    "verdigris_dns_responses_total",
-                    "DNS responses, by `rcode`.",
-                    Map.of("rcode", name),
-                    () -> responses(rcode))));
+    RCODES.forEach((rcode, name) ->
+        metrics.add(
+            new Metric(
+                Metric.Kind.COUNTER,
+                "verdigris_dns_responses_total",
+                "DNS responses, by `rcode`.",
+                Map.of("rcode", name),
+                () -> responses(rcode))));
     metrics.add(
         Metric.counter(
             "verdigris_dns_truncated_total",

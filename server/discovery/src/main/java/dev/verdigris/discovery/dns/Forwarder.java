@@ -108,11 +108,10 @@ final class Forwarder {
     // that has just responded is known not to send it back.
     return earlier
         .reply()
-        .thenCompose(
-            reply ->
-                reply.message().rcode() == Rcode.SERVFAIL
-                    ? failure("the same question has just failed")
-                    : lookUp(List.of(reply.recursor()), query, question.transport()));
+        .thenCompose(reply ->
+            reply.message().rcode() == Rcode.SERVFAIL
+                ? failure("the same question has just failed")
+                : lookUp(List.of(reply.recursor()), query, question.transport()));
   }
 
   private CompletableFuture<Recursors.Reply> lookUp(

@@ -52,11 +52,10 @@ final class HostedRecords {
   /// Keeps the records without a host too.
   private List<Rdata> filter(Map<String, Host> hosts, Predicate<Host> isKept) {
     return hosted.stream()
-        .filter(
-            each -> {
-              Host host = each.node() == null ? null : hosts.get(each.node());
-              return host == null ? each.node() == null || keepsUnknownHosts : isKept.test(host);
-            })
+        .filter(each -> {
+          Host host = each.node() == null ? null : hosts.get(each.node());
+          return host == null ? each.node() == null || keepsUnknownHosts : isKept.test(host);
+        })
         .toList();
   }
 }

@@ -153,11 +153,10 @@ final class HistoryComponent implements Component<HistoryConfig> {
       throw unavailable("too many requests are waiting for the disk");
     }
     var page =
-        new FutureTask<>(
-            () -> {
-              reads.release();
-              return readPage(query, isVisible, isRequestVisible);
-            });
+        new FutureTask<>(() -> {
+          reads.release();
+          return readPage(query, isVisible, isRequestVisible);
+        });
     worker.execute(page);
     try {
       return page.get(READ_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);

@@ -138,28 +138,27 @@ final class HistoryWriter implements AutoCloseable {
     try {
       HistoryFile target = open();
       var table = new RequestTable(target.connection());
-      target.transact(
-          () -> {
-            if (!hasResumed) {
-              target.resume(startedMillis);
-            }
-            Optional.ofNullable(unwritten).ifPresent(target::add);
-            addChanges(
-                target,
-                batch,
-                wasPaused
-                    ? new Gap(
-                        idleSinceMillis, now, "this node was paused, or its clock was set forward")
-                    : null);
-            table.add(requested, config.bytesMax());
-            target.extend(now, isStopping);
-            target.trim(config.bytesMax());
-            if (isDue(EXPIRY_INTERVAL, expiredMillis, now)) {
-              expiredMillis = now;
-              table.expire(now - config.retention().toMillis());
-              target.expire(now - config.retention().toMillis());
-            }
-          });
+      target.transact(() -> {
+        if (!hasResumed) {
+          target.resume(startedMillis);
+        }
+        Optional.ofNullable(unwritten).ifPresent(target::add);
+        addChanges(
+            target,
+            batch,
+            wasPaused
+                ? new Gap(
+                    idleSinceMillis, now, "this node was paused, or its clock was set forward")
+                : null);
+        table.add(requested, config.bytesMax());
+        target.extend(now, isStopping);
+        target.trim(config.bytesMax());
+        if (isDue(EXPIRY_INTERVAL, expiredMillis, now)) {
+          expiredMillis = now;
+          table.expire(now - config.retention().toMillis());
+          target.expire(now - config.retention().toMillis());
+        }
+      });
       hasResumed = true;
       unwritten = null;
       writtenMillis = now;

@@ -111,15 +111,14 @@ record RequestTable(Connection connection) {
     return Stream.of(Action.values())
         .filter(each -> each.name().equals(name))
         .findAny()
-        .map(
-            action ->
-                new AuditEvent(
-                    row.columnLong(0),
-                    row.requireText(1),
-                    row.requireText(2),
-                    action,
-                    target,
-                    row.requireText(7)));
+        .map(action ->
+            new AuditEvent(
+                row.columnLong(0),
+                row.requireText(1),
+                row.requireText(2),
+                action,
+                target,
+                row.requireText(7)));
   }
 
   private boolean exists() {

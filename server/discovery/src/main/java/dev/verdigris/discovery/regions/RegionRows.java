@@ -201,9 +201,8 @@ record RegionRows(CatalogRows rows, String actor) implements RegionStore {
 
   boolean hasExportsOfFormerGateways() {
     return EXPORTS.stream()
-        .anyMatch(
-            table ->
-                !rows.names("SELECT 1 FROM " + table + OF_FORMER_GATEWAYS + " LIMIT 1").isEmpty());
+        .anyMatch(table ->
+            !rows.names("SELECT 1 FROM " + table + OF_FORMER_GATEWAYS + " LIMIT 1").isEmpty());
   }
 
   void deleteExportsOfFormerGateways() {

@@ -119,13 +119,12 @@ final class RegionsComponent implements Component<RegionsConfig> {
 
   @Override
   public void reload(RegionsConfig next) {
-    worker.run(
-        () -> {
-          config = next;
-          importer.reconfigure(settings());
-          reset();
-          refresh();
-        });
+    worker.run(() -> {
+      config = next;
+      importer.reconfigure(settings());
+      reset();
+      refresh();
+    });
   }
 
   @Override

@@ -130,18 +130,17 @@ final class DefinitionSet {
         .flatMap(each -> each.services().stream())
         .forEach(each -> services.put(each.service().id(), each));
     var checks = new ArrayList<CheckDefinition>();
-    byFile.forEach(
-        (file, definitions) -> {
-          for (CheckDefinition check : definitions.checks()) {
-            if (check.serviceId().isEmpty() || services.containsKey(check.serviceId())) {
-              checks.add(check);
-            } else {
-              errors.add(
-                  "%s: check %s refers to service %s, which no file defines"
-                      .formatted(file, check.id(), check.serviceId()));
-            }
-          }
-        });
+    byFile.forEach((file, definitions) -> {
+      for (CheckDefinition check : definitions.checks()) {
+        if (check.serviceId().isEmpty() || services.containsKey(check.serviceId())) {
+          checks.add(check);
+        } else {
+          errors.add(
+              "%s: check %s refers to service %s, which no file defines"
+                  .formatted(file, check.id(), check.serviceId()));
+        }
+      }
+    });
     return new Definitions(List.copyOf(services.values()), checks);
   }
 
@@ -164,16 +163,15 @@ final class DefinitionSet {
       notices.add("some fields of service definitions have no effect fields=" + ignored);
     }
     var seen = new HashSet<String>();
-    byFile.forEach(
-        (file, definitions) -> {
-          for (String id : ids(definitions)) {
-            if (!seen.add(id)) {
-              notices.add(
-                  "a definition replaces an earlier one with the same ID file=%s definition=%s"
-                      .formatted(file, id));
-            }
-          }
-        });
+    byFile.forEach((file, definitions) -> {
+      for (String id : ids(definitions)) {
+        if (!seen.add(id)) {
+          notices.add(
+              "a definition replaces an earlier one with the same ID file=%s definition=%s"
+                  .formatted(file, id));
+        }
+      }
+    });
     return notices;
   }
 

@@ -177,12 +177,11 @@ final class ExternalChecks implements AutoCloseable {
     }
     failingSince.keySet().retainAll(assigned.keySet());
     invalid.clear();
-    assigned.forEach(
-        (key, check) -> {
-          if (!running.containsKey(key)) {
-            start(key, check, probes);
-          }
-        });
+    assigned.forEach((key, check) -> {
+      if (!running.containsKey(key)) {
+        start(key, check, probes);
+      }
+    });
   }
 
   private void start(Key key, Check check, ProbeRunner probes) {

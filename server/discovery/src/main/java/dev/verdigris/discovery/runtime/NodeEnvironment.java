@@ -107,11 +107,10 @@ record NodeEnvironment(
   @Override
   public void restoreMembers(List<MemberUpdate> members) {
     var _ =
-        onEventLoop(
-            () -> {
-              node.restoreMembers(members);
-              return true;
-            });
+        onEventLoop(() -> {
+          node.restoreMembers(members);
+          return true;
+        });
   }
 
   @Override
@@ -124,14 +123,12 @@ record NodeEnvironment(
       BiConsumer<Identity, List<MemberView>> initial, Consumer<Event> listener) {
     // On the event loop, so that no event falls between the list and the listener.
     var _ =
-        onEventLoop(
-            () ->
-                node.inspect(
-                    machine -> {
-                      initial.accept(machine.self(), machine.members());
-                      node.addMembershipListener(listener);
-                      return true;
-                    }));
+        onEventLoop(() ->
+            node.inspect(machine -> {
+              initial.accept(machine.self(), machine.members());
+              node.addMembershipListener(listener);
+              return true;
+            }));
   }
 
   @Override

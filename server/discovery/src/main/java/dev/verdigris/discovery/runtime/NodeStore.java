@@ -102,37 +102,34 @@ record NodeStore(NodeContext node, Path registrationFile) implements CatalogStor
 
   @Override
   public <T> CompletableFuture<T> write(Duration timeout, Transaction<T> transaction) {
-    return inBackground(
-        () ->
-            node.store()
-                .<T, Exception>transact(
-                    Deadline.after(timeout),
-                    session -> transaction.run(new CatalogRows(session::prepare)))
-                .value());
+    return inBackground(() ->
+        node.store()
+            .<T, Exception>transact(
+                Deadline.after(timeout),
+                session -> transaction.run(new CatalogRows(session::prepare)))
+            .value());
   }
 
   @Override
   public CompletableFuture<Boolean> replaceLocalRows(
       LocalTable table, List<List<@Nullable Object>> rows) {
-    return inBackground(
-        () -> {
-          node.store().replaceLocalRows(table, rows);
-          return true;
-        });
+    return inBackground(() -> {
+      node.store().replaceLocalRows(table, rows);
+      return true;
+    });
   }
 
   private static <T> CompletableFuture<T> inBackground(Callable<T> work) {
     var result = new CompletableFuture<T>();
     Thread.ofVirtual()
         .name("discovery-rows")
-        .start(
-            () -> {
-              try {
-                result.complete(work.call());
-              } catch (Exception failure) {
-                result.completeExceptionally(failure);
-              }
-            });
+        .start(() -> {
+          try {
+            result.complete(work.call());
+          } catch (Exception failure) {
+            result.completeExceptionally(failure);
+          }
+        });
     return result;
   }
 

@@ -142,9 +142,8 @@ public final class RegistryService implements Registry, AutoCloseable {
     return Stream.concat(
             bugs.problems().stream(),
             registry.problems().stream()
-                .map(
-                    each ->
-                        new HealthProblem(Instant.ofEpochMilli(each.sinceMillis()), each.reason())))
+                .map(each ->
+                    new HealthProblem(Instant.ofEpochMilli(each.sinceMillis()), each.reason())))
         .toList();
   }
 

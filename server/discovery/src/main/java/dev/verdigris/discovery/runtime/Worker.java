@@ -64,11 +64,10 @@ public final class Worker implements TaskQueue {
   /// Runs the queued tasks and then `last`, discards the timers, and waits for the thread to end.
   @Override
   public synchronized void close(Runnable last) {
-    run(
-        () -> {
-          thread.stop();
-          last.run();
-        });
+    run(() -> {
+      thread.stop();
+      last.run();
+    });
     thread.join();
   }
 }

@@ -49,14 +49,12 @@ record EndpointGroup(
       }
     }
     var groups = new ArrayList<EndpointGroup>();
-    byTier.forEach(
-        (tier, byWeight) -> {
-          int priority = byTier.headMap(tier).size();
-          String datacenter = Objects.requireNonNull(datacenters.get(tier));
-          byWeight.forEach(
-              (weight, addresses) ->
-                  groups.add(new EndpointGroup(datacenter, tier, priority, weight, addresses)));
-        });
+    byTier.forEach((tier, byWeight) -> {
+      int priority = byTier.headMap(tier).size();
+      String datacenter = Objects.requireNonNull(datacenters.get(tier));
+      byWeight.forEach((weight, addresses) ->
+          groups.add(new EndpointGroup(datacenter, tier, priority, weight, addresses)));
+    });
     return groups;
   }
 

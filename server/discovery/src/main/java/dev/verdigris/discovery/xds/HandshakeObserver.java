@@ -21,12 +21,11 @@ final class HandshakeObserver extends ChannelInboundHandlerAdapter {
     if (tls != null) {
       SocketAddress client = context.channel().remoteAddress();
       tls.handshakeFuture()
-          .addListener(
-              handshake -> {
-                if (!handshake.isSuccess()) {
-                  log.recordFailure(client, handshake.cause());
-                }
-              });
+          .addListener(handshake -> {
+            if (!handshake.isSuccess()) {
+              log.recordFailure(client, handshake.cause());
+            }
+          });
     }
     context.pipeline().remove(this);
     context.fireChannelRead(bytes);

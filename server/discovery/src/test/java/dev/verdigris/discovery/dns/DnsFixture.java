@@ -39,11 +39,10 @@ final class DnsFixture {
 
   static DnsFixture ready() {
     var fixture = new DnsFixture();
-    fixture.catalog.edit(
-        edit ->
-            edit.putNode(fixture.catalog.localNode())
-                .putNode(new Node("b", "b", "10.0.0.2", "dc1", Map.of(), Map.of("rack", "r1")))
-                .putNode(new Node("far", "far", "10.9.0.1", "dc2", Map.of(), Map.of())));
+    fixture.catalog.edit(edit ->
+        edit.putNode(fixture.catalog.localNode())
+            .putNode(new Node("b", "b", "10.0.0.2", "dc1", Map.of(), Map.of("rack", "r1")))
+            .putNode(new Node("far", "far", "10.9.0.1", "dc2", Map.of(), Map.of())));
     fixture.catalog.markReady();
     return fixture;
   }
@@ -61,13 +60,12 @@ final class DnsFixture {
 
   /// Registers instances with the addresses 10.1.x.y and the tag `all`.
   void registerMany(String name, int count) {
-    catalog.edit(
-        edit -> {
-          for (int i = 0; i < count; i++) {
-            String address = "10.1." + i / 256 + "." + i % 256;
-            edit.putService("a", Service.of(name + i, name, address, 80, "all"));
-          }
-        });
+    catalog.edit(edit -> {
+      for (int i = 0; i < count; i++) {
+        String address = "10.1." + i / 256 + "." + i % 256;
+        edit.putService("a", Service.of(name + i, name, address, 80, "all"));
+      }
+    });
   }
 
   void setStatus(String node, String id, Status status) {

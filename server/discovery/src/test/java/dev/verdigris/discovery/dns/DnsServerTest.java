@@ -117,10 +117,9 @@ class DnsServerTest {
   void addressInUseIsReportedWithTheKeyToChange(String host) throws IOException {
     var addresses = List.of(new InetSocketAddress(host, 0));
     try (DnsServer server = start(addresses, NO_TIMEOUT, CompletableFuture.completedFuture(null))) {
-      assertThatThrownBy(
-              () ->
-                  start(server.addresses(), NO_TIMEOUT, CompletableFuture.completedFuture(null))
-                      .close())
+      assertThatThrownBy(() ->
+              start(server.addresses(), NO_TIMEOUT, CompletableFuture.completedFuture(null))
+                  .close())
           .hasMessageContainingAll(":" + address(server).getPort(), "UDP", "discovery.dns_addr");
     }
   }

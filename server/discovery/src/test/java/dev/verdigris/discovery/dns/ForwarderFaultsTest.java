@@ -228,11 +228,10 @@ class ForwarderFaultsTest {
   /// On a busy machine, the first probe may have timed out.
   private void answerProbes(ScriptedRecursor recursor) {
     await()
-        .until(
-            () -> {
-              recursor.refuseWaitingProbe();
-              return recursors.byPreference().stream().noneMatch(Recursor::isSuspected);
-            });
+        .until(() -> {
+          recursor.refuseWaitingProbe();
+          return recursors.byPreference().stream().noneMatch(Recursor::isSuspected);
+        });
   }
 
   private static Message withCookie(long cookie) {

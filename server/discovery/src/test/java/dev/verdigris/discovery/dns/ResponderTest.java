@@ -76,12 +76,10 @@ class ResponderTest {
 
     assertThat(response.getSection(Section.ADDITIONAL))
         .hasSize(600)
-        .allSatisfy(
-            record ->
-                assertThat(record.getName())
-                    .hasToString(
-                        HexFormat.of().formatHex(record.rdataToWireCanonical())
-                            + ".addr.dc1.consul."));
+        .allSatisfy(record ->
+            assertThat(record.getName())
+                .hasToString(
+                    HexFormat.of().formatHex(record.rdataToWireCanonical()) + ".addr.dc1.consul."));
   }
 
   @Test
@@ -97,10 +95,9 @@ class ResponderTest {
         "a",
         new Service(
             "own", "own", List.of(), "fd00::9", 0, Map.of(), Service.Weights.DEFAULT, extras));
-    dns.catalog.edit(
-        edit ->
-            edit.putNode(
-                new Node("c", "c", "10.0.0.3", "dc1", Map.of("lan_ipv6", "fd00::3"), Map.of())));
+    dns.catalog.edit(edit ->
+        edit.putNode(
+            new Node("c", "c", "10.0.0.3", "dc1", Map.of("lan_ipv6", "fd00::3"), Map.of())));
     dns.register("c", Service.of("plain", "plain", "", 0));
     dns.register("c", Service.of("apart", "apart", "10.0.0.8", 0));
 
@@ -239,11 +236,10 @@ class ResponderTest {
                     query("big.service.consul", "ANY"),
                     new OPTRecord(600, 0, 0, 0, subnet, new CookieOption(new byte[8]))))
             .stream()
-            .map(
-                message -> {
-                  message.getHeader().setID(1);
-                  return message.toWire();
-                })
+            .map(message -> {
+              message.getHeader().setID(1);
+              return message.toWire();
+            })
             .toList();
 
     for (long seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {

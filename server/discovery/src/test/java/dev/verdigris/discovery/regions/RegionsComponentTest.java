@@ -145,11 +145,10 @@ class RegionsComponentTest {
 
   @Test
   void remoteChangeReachesTheWatchersOfALocalServiceOnlyIfItFailsOver() {
-    catalog.edit(
-        edit ->
-            edit.putNode(catalog.localNode())
-                .putService("a", Service.of("db", "db", "", 80))
-                .putService("a", TestRegions.withFailover(Service.of("web", "web", "", 80))));
+    catalog.edit(edit ->
+        edit.putNode(catalog.localNode())
+            .putService("a", Service.of("db", "db", "", 80))
+            .putService("a", TestRegions.withFailover(Service.of("web", "web", "", 80))));
     long index = catalog.lastIndex();
 
     put("eu", "db", "10.5.0.1");

@@ -14,13 +14,12 @@ public final class TestRegions {
   public static Catalog region(String name, String address, Service... services) {
     var host = new Node("host", name, address, name, Map.of(), Map.of());
     var catalog = new MemoryCatalog(host, System::currentTimeMillis, Throwable::printStackTrace);
-    catalog.edit(
-        edit -> {
-          edit.putNode(host);
-          for (Service each : services) {
-            edit.putService("host", each);
-          }
-        });
+    catalog.edit(edit -> {
+      edit.putNode(host);
+      for (Service each : services) {
+        edit.putService("host", each);
+      }
+    });
     catalog.markReady();
     return catalog;
   }

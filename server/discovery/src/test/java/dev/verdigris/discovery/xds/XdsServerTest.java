@@ -51,11 +51,10 @@ class XdsServerTest {
 
   @BeforeEach
   void start() throws IOException {
-    catalog.edit(
-        edit ->
-            edit.putNode(catalog.localNode())
-                .putNode(Node.of("b", "10.0.0.2"))
-                .putNode(new Node("far", "far", "10.9.0.1", "dc2", Map.of(), Map.of())));
+    catalog.edit(edit ->
+        edit.putNode(catalog.localNode())
+            .putNode(Node.of("b", "10.0.0.2"))
+            .putNode(new Node("far", "far", "10.9.0.1", "dc2", Map.of(), Map.of())));
     catalog.setRoundTrips(Map.of("b", 1_000_000L));
     var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     var config = new XdsConfig(address, false, true, false, null);
@@ -223,12 +222,11 @@ class XdsServerTest {
   @Test
   void clientThatDoesNotReadGetsTheLatestStateInsteadOfEveryChange() throws Exception {
     int count = 5_000; // more than the flow control window
-    catalog.edit(
-        edit -> {
-          for (int i = 1; i <= count; i++) {
-            edit.putService("a", Service.of("web" + i, "web", "", i));
-          }
-        });
+    catalog.edit(edit -> {
+      for (int i = 1; i <= count; i++) {
+        edit.putService("a", Service.of("web" + i, "web", "", i));
+      }
+    });
     AdsClient slow = connect().subscribe(EDS, "web");
     await().atMost(TIMEOUT).until(() -> stats.responses.get() == 1);
     ManagedChannel second =

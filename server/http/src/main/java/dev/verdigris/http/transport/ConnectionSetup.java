@@ -60,14 +60,13 @@ public final class ConnectionSetup implements Protocol {
     connection
         .pipeline()
         .addLast(
-            new ProtocolSniffer(
-                (ctx, isHttp2) -> {
-                  if (isHttp2) {
-                    addHttp2(ctx);
-                  } else {
-                    addHttp1(ctx);
-                  }
-                }));
+            new ProtocolSniffer((ctx, isHttp2) -> {
+              if (isHttp2) {
+                addHttp2(ctx);
+              } else {
+                addHttp1(ctx);
+              }
+            }));
   }
 
   private void addHttp1(ChannelHandlerContext ctx) {

@@ -79,34 +79,31 @@ public final class Dispatcher {
           @Override
           public void respond(Supplier<Response> response) {
             (reservation.hasLargeResponse() ? toThread : toLoop)
-                .accept(
-                    () -> {
-                      try (permit;
-                          reservation) {
-                        Dispatcher.dispatch(exchange, () -> exchange.send(response.get()));
-                      }
-                      handler.afterResponse();
-                    });
+                .accept(() -> {
+                  try (permit;
+                      reservation) {
+                    Dispatcher.dispatch(exchange, () -> exchange.send(response.get()));
+                  }
+                  handler.afterResponse();
+                });
           }
 
           @Override
           public void continueOnThread(Consumer<Route.Permit> action) {
-            toThread.accept(
-                () -> {
-                  try (permit;
-                      reservation) {
-                    Dispatcher.dispatch(exchange, () -> action.accept(permit));
-                  }
-                });
+            toThread.accept(() -> {
+              try (permit;
+                  reservation) {
+                Dispatcher.dispatch(exchange, () -> action.accept(permit));
+              }
+            });
           }
         };
     try {
       handler.handleInline(exchange, reservation, next);
     } catch (RuntimeException | Error failure) {
-      next.respond(
-          () -> {
-            throw failure;
-          });
+      next.respond(() -> {
+        throw failure;
+      });
     }
     return true;
   }

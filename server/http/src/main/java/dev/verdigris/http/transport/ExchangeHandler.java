@@ -200,15 +200,14 @@ final class ExchangeHandler extends ChannelInboundHandlerAdapter {
   private void startThread(ChannelHandlerContext ctx, Exchange exchange, Runnable task) {
     Thread.ofVirtual()
         .name("http")
-        .start(
-            () -> {
-              try {
-                task.run();
-              } finally {
-                exchange.body().abandon();
-                onEventLoop(ctx, () -> onHandled(ctx, exchange));
-              }
-            });
+        .start(() -> {
+          try {
+            task.run();
+          } finally {
+            exchange.body().abandon();
+            onEventLoop(ctx, () -> onHandled(ctx, exchange));
+          }
+        });
   }
 
   /// Handles the request without a thread if possible. Its body must be complete.
@@ -339,16 +338,15 @@ final class ExchangeHandler extends ChannelInboundHandlerAdapter {
   private void closeGracefully(ChannelHandlerContext ctx, Object last) {
     closing = true;
     ctx.writeAndFlush(last)
-        .addListener(
-            _ -> {
-              if (bodyEnded || inputEnded || !(ctx.channel() instanceof DuplexChannel connection)) {
-                var _ = ctx.close();
-                return;
-              }
-              var _ = connection.shutdownOutput();
-              connection.config().setAutoRead(true);
-              Timers.scheduleWhileOpen(ctx.channel(), limits.readTimeout(), ctx::close);
-            });
+        .addListener(_ -> {
+          if (bodyEnded || inputEnded || !(ctx.channel() instanceof DuplexChannel connection)) {
+            var _ = ctx.close();
+            return;
+          }
+          var _ = connection.shutdownOutput();
+          connection.config().setAutoRead(true);
+          Timers.scheduleWhileOpen(ctx.channel(), limits.readTimeout(), ctx::close);
+        });
   }
 
   @Override

@@ -21,13 +21,12 @@ class SpoolTest {
         spool.append(new byte[1], 1);
         Thread consumer =
             Thread.ofPlatform()
-                .start(
-                    () -> {
-                      for (int consumed = 0; consumed <= large.length; ) {
-                        byte[] part = spool.take(() -> false);
-                        consumed += part == null ? 0 : part.length;
-                      }
-                    });
+                .start(() -> {
+                  for (int consumed = 0; consumed <= large.length; ) {
+                    byte[] part = spool.take(() -> false);
+                    consumed += part == null ? 0 : part.length;
+                  }
+                });
         while (consumer.getState() == Thread.State.RUNNABLE) {
           Thread.onSpinWait(); // Wait until the consumer is in its flush delay.
         }

@@ -89,15 +89,14 @@ public final class TelemetrySection implements ComponentType<Telemetry> {
     values
         .find(ENDPOINT)
         .filter(url -> HttpUrls.port(url) == GRPC_PORT)
-        .ifPresent(
-            url ->
-                values.warn(
-                    ENDPOINT.path()
-                        + " specifies port "
-                        + GRPC_PORT
-                        + ", the OTLP/gRPC port. Traces are sent over HTTP instead, to port "
-                        + HTTP_PORT
-                        + " of the same host"));
+        .ifPresent(url ->
+            values.warn(
+                ENDPOINT.path()
+                    + " specifies port "
+                    + GRPC_PORT
+                    + ", the OTLP/gRPC port. Traces are sent over HTTP instead, to port "
+                    + HTTP_PORT
+                    + " of the same host"));
   }
 
   @Override

@@ -199,13 +199,12 @@ public final class BackendHandle {
         terminationThread =
             Thread.ofVirtual()
                 .name("postgres-terminate")
-                .start(
-                    () -> {
-                      join(
-                          Thread.startVirtualThread(() -> sendErrorAndClose(reason)),
-                          TERMINATION_TIMEOUT);
-                      disconnect();
-                    });
+                .start(() -> {
+                  join(
+                      Thread.startVirtualThread(() -> sendErrorAndClose(reason)),
+                      TERMINATION_TIMEOUT);
+                  disconnect();
+                });
       }
       return terminationThread != null;
     } finally {

@@ -70,11 +70,8 @@ final class IndexColumns {
     List<Column> computed = columns.stream().filter(column -> column.number() == 0).toList();
     return computed.isEmpty()
         ? null
-        : Style.all(
-            style ->
-                computed.stream()
-                    .map(column -> sql(column, style))
-                    .collect(Collectors.joining(", ")));
+        : Style.all(style ->
+            computed.stream().map(column -> sql(column, style)).collect(Collectors.joining(", ")));
   }
 
   String plainDefinition() {

@@ -145,15 +145,14 @@ final class KeyReader {
     Function<Style, String> condition =
         style -> predicate == null ? "" : new ExpressionPrinter(table, style).condition(predicate);
     String definition =
-        Style.all(
-            style ->
-                "CREATE %sINDEX %s ON %s USING btree (%s)%s"
-                    .formatted(
-                        unique ? "UNIQUE " : "",
-                        Identifiers.quoted(name),
-                        (style.isPretty() ? style : Style.QUALIFIED).name(table.objectName()),
-                        columns.definition(style),
-                        predicate == null ? "" : " WHERE " + condition.apply(style)));
+        Style.all(style ->
+            "CREATE %sINDEX %s ON %s USING btree (%s)%s"
+                .formatted(
+                    unique ? "UNIQUE " : "",
+                    Identifiers.quoted(name),
+                    (style.isPretty() ? style : Style.QUALIFIED).name(table.objectName()),
+                    columns.definition(style),
+                    predicate == null ? "" : " WHERE " + condition.apply(style)));
     staging.add(
         "key",
         oid,
@@ -178,11 +177,10 @@ final class KeyReader {
           Staging.array(columns.numbers()),
           oid,
           null,
-          Style.all(
-              _ ->
-                  (origin.equals("pk") ? "PRIMARY KEY (" : "UNIQUE (")
-                      + columns.plainDefinition()
-                      + ')'));
+          Style.all(_ ->
+              (origin.equals("pk") ? "PRIMARY KEY (" : "UNIQUE (")
+                  + columns.plainDefinition()
+                  + ')'));
     }
   }
 
@@ -267,19 +265,18 @@ final class KeyReader {
     var targetColumns = new IndexColumns(target);
     keys.forEach(column -> targetColumns.add(column, false));
     String definition =
-        Style.all(
-            style ->
-                "FOREIGN KEY ("
-                    + columns.plainDefinition()
-                    + ") REFERENCES "
-                    + style.name(target.objectName())
-                    + '('
-                    + targetColumns.plainDefinition()
-                    + ')'
-                    + rule(" ON UPDATE ", foreign.onUpdate())
-                    + rule(" ON DELETE ", foreign.onDelete())
-                    + (parsed.deferrable() ? " DEFERRABLE" : "")
-                    + (parsed.deferred() ? " INITIALLY DEFERRED" : ""));
+        Style.all(style ->
+            "FOREIGN KEY ("
+                + columns.plainDefinition()
+                + ") REFERENCES "
+                + style.name(target.objectName())
+                + '('
+                + targetColumns.plainDefinition()
+                + ')'
+                + rule(" ON UPDATE ", foreign.onUpdate())
+                + rule(" ON DELETE ", foreign.onDelete())
+                + (parsed.deferrable() ? " DEFERRABLE" : "")
+                + (parsed.deferred() ? " INITIALLY DEFERRED" : ""));
     long oid = oids.assign("constraint", table.name() + ' ' + name);
     staging.add(
         "constraint_",

@@ -164,12 +164,11 @@ final class SchemaReader implements Schema {
         columns(table);
       }
     }
-    viewSources.forEach(
-        (view, sources) ->
-            sources.stream()
-                .map(name -> tables.get(name.folded()))
-                .filter(Objects::nonNull)
-                .forEach(read -> staging.add("view_source", view, read.oid())));
+    viewSources.forEach((view, sources) ->
+        sources.stream()
+            .map(name -> tables.get(name.folded()))
+            .filter(Objects::nonNull)
+            .forEach(read -> staging.add("view_source", view, read.oid())));
   }
 
   private boolean exists(String name) {
@@ -297,11 +296,9 @@ final class SchemaReader implements Schema {
         table.oid(),
         column.number(),
         generation == GeneratedDefault.Kind.SERIAL ? "a" : "i",
-        Style.all(
-            _ ->
-                "SELECT max(%s) FROM main.%s"
-                    .formatted(
-                        Name.inQuotes(column.name()).sql(), Name.inQuotes(table.name()).sql())));
+        Style.all(_ ->
+            "SELECT max(%s) FROM main.%s"
+                .formatted(Name.inQuotes(column.name()).sql(), Name.inQuotes(table.name()).sql())));
     return name;
   }
 

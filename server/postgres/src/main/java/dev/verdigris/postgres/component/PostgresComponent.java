@@ -89,12 +89,11 @@ final class PostgresComponent implements Component<PostgresConfig> {
     }
     return new PostgresConfig(
         config.listeners().stream()
-            .map(
-                initial ->
-                    latest.listeners().stream()
-                        .filter(next -> next.bindAddr().equals(initial.bindAddr()))
-                        .findFirst()
-                        .orElse(initial))
+            .map(initial ->
+                latest.listeners().stream()
+                    .filter(next -> next.bindAddr().equals(initial.bindAddr()))
+                    .findFirst()
+                    .orElse(initial))
             .toList());
   }
 

@@ -98,11 +98,10 @@ final class Aggregates {
           name + "(float8) float8",
           true,
           () ->
-              new Floats(
-                  sums -> {
-                    double variance = sums.deviations / (sums.count - lost);
-                    return sums.count <= lost ? null : isRoot ? Math.sqrt(variance) : variance;
-                  }));
+              new Floats(sums -> {
+                double variance = sums.deviations / (sums.count - lost);
+                return sums.count <= lost ? null : isRoot ? Math.sqrt(variance) : variance;
+              }));
     }
   }
 

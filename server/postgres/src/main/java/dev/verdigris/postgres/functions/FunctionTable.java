@@ -94,11 +94,10 @@ final class FunctionTable implements FunctionCatalog {
   void inSqlite(Signature.Form form, String lines) {
     lines
         .lines()
-        .forEach(
-            line -> {
-              int name = line.lastIndexOf(' ');
-              add(line.substring(0, name).strip(), form, line.substring(name + 1), new InSqlite());
-            });
+        .forEach(line -> {
+          int name = line.lastIndexOf(' ');
+          add(line.substring(0, name).strip(), form, line.substring(name + 1), new InSqlite());
+        });
   }
 
   private void add(

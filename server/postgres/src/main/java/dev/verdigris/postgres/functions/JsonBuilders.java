@@ -95,12 +95,8 @@ final class JsonBuilders {
       SqlType element = type.requireElement();
       return ((List<?>) value)
           .stream()
-              .map(
-                  each ->
-                      json(
-                          each,
-                          each instanceof List<?> && !element.isJson() ? type : element,
-                          zone))
+              .map(each ->
+                  json(each, each instanceof List<?> && !element.isJson() ? type : element, zone))
               .collect(Collectors.joining(",", "[", "]"));
     }
     String text = TypedValues.output(value, type, zone);

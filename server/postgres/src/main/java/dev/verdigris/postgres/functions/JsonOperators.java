@@ -290,9 +290,8 @@ final class JsonOperators {
     var lines = new StringJoiner(",");
     if (value instanceof Map<?, ?> members) {
       copy(members)
-          .forEach(
-              (key, member) ->
-                  lines.add(inner + JsonValues.quote(key) + ": " + pretty(member, inner)));
+          .forEach((key, member) ->
+              lines.add(inner + JsonValues.quote(key) + ": " + pretty(member, inner)));
       return "{" + lines + newline + '}';
     }
     if (value instanceof List<?> elements) {

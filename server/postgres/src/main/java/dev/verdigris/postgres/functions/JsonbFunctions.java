@@ -71,10 +71,9 @@ final class JsonbFunctions {
   private static boolean contains(@Nullable Object container, @Nullable Object part) {
     if (container instanceof Map<?, ?> members && part instanceof Map<?, ?> wanted) {
       return wanted.entrySet().stream()
-          .allMatch(
-              member ->
-                  members.containsKey(member.getKey())
-                      && contains(members.get(member.getKey()), member.getValue()));
+          .allMatch(member ->
+              members.containsKey(member.getKey())
+                  && contains(members.get(member.getKey()), member.getValue()));
     }
     if (container instanceof List<?> elements) {
       List<?> wanted = part instanceof List<?> list ? list : java.util.Arrays.asList(part);

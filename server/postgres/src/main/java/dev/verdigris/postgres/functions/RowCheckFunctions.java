@@ -51,11 +51,10 @@ public final class RowCheckFunctions {
   public static void run(long availableBytes, Execution statement) throws IOException {
     var _ =
         ScopedValue.where(WRITTEN_ROWS, new WrittenRows(availableBytes))
-            .call(
-                () -> {
-                  statement.run();
-                  return true;
-                });
+            .call(() -> {
+              statement.run();
+              return true;
+            });
   }
 
   /// Steps through a statement and writes its rows.

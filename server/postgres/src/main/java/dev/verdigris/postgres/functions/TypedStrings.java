@@ -201,13 +201,12 @@ final class TypedStrings {
     var translated = new StringBuilder();
     a.text(0)
         .codePoints()
-        .forEach(
-            c -> {
-              int index = from.indexOf(c);
-              if (index < to.length) {
-                translated.appendCodePoint(index < 0 ? c : to[index]);
-              }
-            });
+        .forEach(c -> {
+          int index = from.indexOf(c);
+          if (index < to.length) {
+            translated.appendCodePoint(index < 0 ? c : to[index]);
+          }
+        });
     return translated.toString();
   }
 

@@ -114,13 +114,12 @@ final class Commands {
   void endTransaction(boolean isCommitted) {
     portals
         .values()
-        .removeIf(
-            portal -> {
-              if (!portal.isHeld()) {
-                portal.close();
-              }
-              return !portal.isHeld();
-            });
+        .removeIf(portal -> {
+          if (!portal.isHeld()) {
+            portal.close();
+          }
+          return !portal.isHeld();
+        });
     executor.endTransaction();
     variables.endTransaction(isCommitted);
   }

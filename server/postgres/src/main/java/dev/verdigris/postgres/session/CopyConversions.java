@@ -97,14 +97,13 @@ final class CopyConversions {
       return row;
     }
     var stored = new ArrayList<>(row);
-    conversions.forEach(
-        (column, conversion) -> {
-          try {
-            stored.set(column, conversion.apply(row.get(column)));
-          } catch (InvalidValueException bad) {
-            throw SqlStates.of(bad).withContext(where + ", column " + columns.get(column).name());
-          }
-        });
+    conversions.forEach((column, conversion) -> {
+      try {
+        stored.set(column, conversion.apply(row.get(column)));
+      } catch (InvalidValueException bad) {
+        throw SqlStates.of(bad).withContext(where + ", column " + columns.get(column).name());
+      }
+    });
     return stored;
   }
 }

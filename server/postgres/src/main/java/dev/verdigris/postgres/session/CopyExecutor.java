@@ -159,16 +159,14 @@ final class CopyExecutor {
           .toList();
     }
     return copy.columns().stream()
-        .map(
-            name ->
-                tableColumns.stream()
-                    .filter(column -> column.name().equalsIgnoreCase(name))
-                    .findFirst()
-                    .map(column -> new CopyColumn(name, PgType.ofDeclared(column.type())))
-                    .orElseThrow(
-                        () ->
-                            new PgException(
-                                "42703", "table " + copy.table() + " has no column named " + name)))
+        .map(name ->
+            tableColumns.stream()
+                .filter(column -> column.name().equalsIgnoreCase(name))
+                .findFirst()
+                .map(column -> new CopyColumn(name, PgType.ofDeclared(column.type())))
+                .orElseThrow(() ->
+                    new PgException(
+                        "42703", "table " + copy.table() + " has no column named " + name)))
         .toList();
   }
 

@@ -115,11 +115,8 @@ final class Preparer {
   private TranslationContext context(List<PgType> clientTypes) {
     List<String> types =
         clientTypes.stream()
-            .map(
-                type ->
-                    type == PgType.UNKNOWN
-                        ? ""
-                        : type == PgType.BPCHAR ? type.name() : type.sqlName())
+            .map(type ->
+                type == PgType.UNKNOWN ? "" : type == PgType.BPCHAR ? type.name() : type.sqlName())
             .toList();
     return new TranslationContext(
         tables,

@@ -119,12 +119,11 @@ public final class Session implements SessionState {
     var positions = new SessionPositions(services, interruption);
     transaction.afterCommit(
         commit -> positions.onCommitted(commit, variables), () -> variables.replicas() != 0);
-    variables.onSetAfter(
-        tokens ->
-            positions.awaitApplied(
-                tokens,
-                transaction.hasWritten() || executor.holdsSnapshot(),
-                variables.statementTimeout()));
+    variables.onSetAfter(tokens ->
+        positions.awaitApplied(
+            tokens,
+            transaction.hasWritten() || executor.holdsSnapshot(),
+            variables.statementTimeout()));
     this.commands =
         new Commands(
             this,

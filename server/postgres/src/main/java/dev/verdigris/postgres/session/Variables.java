@@ -147,20 +147,18 @@ final class Variables {
             "1",
             "max_identifier_length",
             "63"));
-    parameters.forEach(
-        (name, value) -> {
-          if (!List.of("user", "database", "options", "replication").contains(name)) {
-            setStartupValue(name, value);
-          }
-        });
+    parameters.forEach((name, value) -> {
+      if (!List.of("user", "database", "options", "replication").contains(name)) {
+        setStartupValue(name, value);
+      }
+    });
     OPTION
         .matcher(parameters.getOrDefault("options", ""))
         .results()
-        .forEach(
-            option ->
-                setStartupValue(
-                    option.group(1).replace('-', '_'),
-                    ESCAPED.matcher(option.group(2)).replaceAll("$1")));
+        .forEach(option ->
+            setStartupValue(
+                option.group(1).replace('-', '_'),
+                ESCAPED.matcher(option.group(2)).replaceAll("$1")));
     updateDerivedFields();
     startupValues.forEach(this::requireSupported);
   }

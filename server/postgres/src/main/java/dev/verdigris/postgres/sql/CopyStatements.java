@@ -88,9 +88,8 @@ final class CopyStatements {
         columns.isEmpty()
             ? List.of(new ResultColumn.All(Span.SYNTHETIC))
             : columns.stream()
-                .<ResultColumn>map(
-                    column ->
-                        new ResultColumn.Single(new Column(null, null, Name.of(column)), null))
+                .<ResultColumn>map(column ->
+                    new ResultColumn.Single(new Column(null, null, Name.of(column)), null))
                 .toList();
     return Select.of(all, new Source.Table(null, Name.of(table), null));
   }
@@ -122,11 +121,10 @@ final class CopyStatements {
 
   private static String list(List<String> columns) {
     return columns.stream()
-        .map(
-            column ->
-                column.equals(column.toLowerCase(Locale.ROOT)) && column.indexOf(',') < 0
-                    ? column
-                    : '"' + column.replace("\"", "\"\"") + '"')
+        .map(column ->
+            column.equals(column.toLowerCase(Locale.ROOT)) && column.indexOf(',') < 0
+                ? column
+                : '"' + column.replace("\"", "\"\"") + '"')
         .collect(Collectors.joining(","));
   }
 

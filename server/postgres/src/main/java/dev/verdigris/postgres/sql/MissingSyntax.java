@@ -61,14 +61,12 @@ final class MissingSyntax {
       CONSTRUCTS
           .lines()
           .map(line -> line.split(" ¦ ", -1))
-          .map(
-              fields ->
-                  new Construct(
-                      Pattern.compile(
-                          fields[0].replace(" ", "\\s*"),
-                          Pattern.CASE_INSENSITIVE | Pattern.DOTALL),
-                      fields[1],
-                      fields[2]))
+          .map(fields ->
+              new Construct(
+                  Pattern.compile(
+                      fields[0].replace(" ", "\\s*"), Pattern.CASE_INSENSITIVE | Pattern.DOTALL),
+                  fields[1],
+                  fields[2]))
           .toList();
 
   private MissingSyntax() {}

@@ -233,16 +233,12 @@ public final class ConstraintErrors {
             "type = 'index' AND tbl_name = ?1", table.name().text(), Command.CreateIndex.class)) {
       List<Name> columns =
           index.columns().stream()
-              .map(
-                  term ->
-                      term.expression() instanceof Expression.Collate collate
-                          ? collate.left()
-                          : term.expression())
-              .map(
-                  term ->
-                      term instanceof Expression.Column column
-                          ? column.name()
-                          : Name.of(term.sql()))
+              .map(term ->
+                  term.expression() instanceof Expression.Collate collate
+                      ? collate.left()
+                      : term.expression())
+              .map(term ->
+                  term instanceof Expression.Column column ? column.name() : Name.of(term.sql()))
               .toList();
       if (subject.equals(
           "index '" + index.name().text().replace("'", "''") + "'")) { // on an expression
@@ -352,11 +348,9 @@ public final class ConstraintErrors {
       }
       selected.add(new ResultColumn.Single(value, null));
     }
-    columns.forEach(
-        name ->
-            selected.add(
-                new ResultColumn.Single(
-                    Expression.column(update.table().exposedName(), name), null)));
+    columns.forEach(name ->
+        selected.add(
+            new ResultColumn.Single(Expression.column(update.table().exposedName(), name), null)));
     From from = new From(update.table());
     if (update.from() != null) {
       from =
@@ -412,10 +406,8 @@ public final class ConstraintErrors {
                   || key.table().is(table.name()) && restricts(key, "DELETE"))) {
             List<Name> referenced =
                 key.keys().isEmpty() ? TableConstraints.primaryKey(parent) : key.keys();
-            session.withoutForeignKeys(
-                () ->
-                    rolledBack(
-                        () -> found.addAll(orphan(command, child, entry, parent, referenced))));
+            session.withoutForeignKeys(() ->
+                rolledBack(() -> found.addAll(orphan(command, child, entry, parent, referenced))));
           }
         }
       }
@@ -450,13 +442,11 @@ public final class ConstraintErrors {
         "SELECT %s FROM %s EXCEPT SELECT %s FROM %s"
             .formatted(columns, child.name().sql(), keys, parent.name().sql());
     var added = new ArrayList<List<Value>>();
-    session.withoutForeignKeys(
-        () ->
-            rolledBack(
-                () -> {
-                  rows(sql, parameters);
-                  added.addAll(rows(orphans, List.of()));
-                }));
+    session.withoutForeignKeys(() ->
+        rolledBack(() -> {
+          rows(sql, parameters);
+          added.addAll(rows(orphans, List.of()));
+        }));
     added.removeAll(rows(orphans, List.of())); // Merges can leave orphans.
     return added.stream()
         .limit(1)
@@ -477,10 +467,8 @@ public final class ConstraintErrors {
 
   private static boolean restricts(Constraint.ForeignKey key, String event) {
     return key.rules().stream()
-        .noneMatch(
-            rule ->
-                rule.startsWith("ON " + event + " CASCADE")
-                    || rule.startsWith("ON " + event + " SET"));
+        .noneMatch(rule ->
+            rule.startsWith("ON " + event + " CASCADE") || rule.startsWith("ON " + event + " SET"));
   }
 
   /// Returns the error for the first row that violates one foreign key, if any does.

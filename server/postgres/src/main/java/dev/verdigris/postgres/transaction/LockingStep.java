@@ -120,10 +120,9 @@ public final class LockingStep implements InteractiveTransaction.Step<WriterStep
     var locks = new ArrayList<Lock>();
     for (Locking.Query query : queries) {
       new InsertedKeys.Scope(statement.keys())
-          .call(
-              () ->
-                  locks.addAll(
-                      choose(session, query, RowLocks.LOCKS_MAX - holder.count() - locks.size())));
+          .call(() ->
+              locks.addAll(
+                  choose(session, query, RowLocks.LOCKS_MAX - holder.count() - locks.size())));
     }
     WriterStep.Result result = statement.run(session);
     holder.acquire(locks);

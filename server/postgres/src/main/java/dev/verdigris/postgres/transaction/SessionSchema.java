@@ -173,11 +173,10 @@ public final class SessionSchema implements Schema {
     var typed = new ArrayList<>(columns);
     for (ColumnDefinition key : definition.columns()) {
       if (GeneratedDefault.isInt4Key(key)) {
-        typed.replaceAll(
-            column ->
-                key.name().is(column.name())
-                    ? new Column(column.name(), ColumnTypes.declaration(key))
-                    : column);
+        typed.replaceAll(column ->
+            key.name().is(column.name())
+                ? new Column(column.name(), ColumnTypes.declaration(key))
+                : column);
       }
     }
     return List.copyOf(typed);

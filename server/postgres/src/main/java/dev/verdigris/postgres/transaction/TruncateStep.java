@@ -12,10 +12,8 @@ public record TruncateStep(List<String> tables) implements InteractiveTransactio
   @Override
   public Integer run(LocalSession session) {
     try {
-      session.withoutForeignKeys(
-          () ->
-              tables.forEach(
-                  table -> session.execute("DELETE FROM " + Name.inQuotes(table).sql())));
+      session.withoutForeignKeys(() ->
+          tables.forEach(table -> session.execute("DELETE FROM " + Name.inQuotes(table).sql())));
     } catch (SqliteException failure) {
       throw SqlStates.of(failure, session.denialReason());
     }

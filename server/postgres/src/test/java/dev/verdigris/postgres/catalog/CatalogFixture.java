@@ -62,11 +62,9 @@ final class CatalogFixture implements AutoCloseable, Schema {
   List<PgType> types(String sql) {
     try (Statement query = connection.prepare(sql)) {
       return IntStream.range(0, query.columnCount())
-          .mapToObj(
-              column ->
-                  Catalogs.typeOf(
-                      query.columnDatabase(column),
-                      String.valueOf(query.columnDeclaredType(column))))
+          .mapToObj(column ->
+              Catalogs.typeOf(
+                  query.columnDatabase(column), String.valueOf(query.columnDeclaredType(column))))
           .toList();
     }
   }

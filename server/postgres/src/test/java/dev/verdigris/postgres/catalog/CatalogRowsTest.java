@@ -38,12 +38,11 @@ class CatalogRowsTest {
       String queries = Files.readString(CatalogFixture.DIRECTORY.resolve("queries.sql"));
       NAME.matcher(queries)
           .results()
-          .forEach(
-              name -> {
-                int end = queries.indexOf(';', name.end());
-                lines.add((lines.isEmpty() ? "" : "\n") + "-- " + name.group(1));
-                lines.addAll(shop.query(queries.substring(name.end(), end)));
-              });
+          .forEach(name -> {
+            int end = queries.indexOf(';', name.end());
+            lines.add((lines.isEmpty() ? "" : "\n") + "-- " + name.group(1));
+            lines.addAll(shop.query(queries.substring(name.end(), end)));
+          });
     }
     return lines.stream().flatMap(String::lines).toList();
   }

@@ -119,11 +119,10 @@ class CatalogsTest {
     late.close();
     await()
         .atMost(Duration.ofMinutes(1))
-        .until(
-            () -> {
-              System.gc();
-              return previous.get() == null;
-            });
+        .until(() -> {
+          System.gc();
+          return previous.get() == null;
+        });
   }
 
   @Test

@@ -86,14 +86,13 @@ final class CopyCases {
   private static byte[] lines(
       List<Place> places, String delimiter, String nullText, UnaryOperator<String> write) {
     return places.stream()
-        .map(
-            place ->
-                write.apply(place.shelf())
-                    + delimiter
-                    + place.level()
-                    + delimiter
-                    + (place.item() == null ? nullText : place.item())
-                    + "\n")
+        .map(place ->
+            write.apply(place.shelf())
+                + delimiter
+                + place.level()
+                + delimiter
+                + (place.item() == null ? nullText : place.item())
+                + "\n")
         .collect(Collectors.joining())
         .getBytes(StandardCharsets.UTF_8);
   }

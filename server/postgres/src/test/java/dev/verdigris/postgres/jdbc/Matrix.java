@@ -23,11 +23,10 @@ final class Matrix {
     var worker = Executors.newThreadPerTaskExecutor(Thread.ofPlatform().daemon().factory());
     for (var testCase : Case.all()) {
       var future =
-          worker.submit(
-              () -> {
-                testCase.body().run(server);
-                return testCase;
-              });
+          worker.submit(() -> {
+            testCase.body().run(server);
+            return testCase;
+          });
       try {
         future.get(CASE_SECONDS_MAX, TimeUnit.SECONDS);
         System.out.println("ok " + testCase.name());

@@ -137,16 +137,15 @@ final class StatementCases {
     try (var statement = connection.createStatement()) {
       var canceller =
           Thread.ofPlatform()
-              .start(
-                  () -> {
-                    try {
-                      while (!hasEnded.await(100, TimeUnit.MILLISECONDS)) {
-                        statement.cancel();
-                      }
-                    } catch (InterruptedException | SQLException e) {
-                      throw new IllegalStateException(e);
-                    }
-                  });
+              .start(() -> {
+                try {
+                  while (!hasEnded.await(100, TimeUnit.MILLISECONDS)) {
+                    statement.cancel();
+                  }
+                } catch (InterruptedException | SQLException e) {
+                  throw new IllegalStateException(e);
+                }
+              });
       try {
         assertFails("57014", () -> statement.executeQuery(LONG_QUERY));
       } finally {

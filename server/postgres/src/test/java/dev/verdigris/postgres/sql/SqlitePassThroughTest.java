@@ -25,11 +25,10 @@ class SqlitePassThroughTest {
               ? null
               : Stream.of(
                       "id INTEGER", "name TEXT", "email TEXT", "age INT", "org_id INT", "data TEXT")
-                  .map(
-                      column -> {
-                        String[] words = column.split(" ");
-                        return new Column(words[0], words[1]);
-                      })
+                  .map(column -> {
+                    String[] words = column.split(" ");
+                    return new Column(words[0], words[1]);
+                  })
                   .toList();
         }
 

@@ -56,32 +56,28 @@ class InventedValuesTest {
         Replica reader = Replica.open(ReplicaConfig.memory(new ActorId(1, 2)), clock)) {
       writer.applySchema(List.of(table + ")"));
       reader.applySchema(List.of(table + " UNIQUE, empty " + type + " NOT NULL)"));
-      writer.transact(
-          session ->
-              session.execute(
-                  "INSERT INTO t SELECT value, '" + value + "' FROM generate_series(1, 20)"));
+      writer.transact(session ->
+          session.execute(
+              "INSERT INTO t SELECT value, '" + value + "' FROM generate_series(1, 20)"));
       var changes = new ArrayList<Changeset>();
       writer.readVersion(new DbVersion(1), changes::add);
       reader.apply(changes);
 
       var distinct = new HashSet<String>();
-      reader.transact(
-          session -> {
-            try (Statement row = session.prepare("SELECT v, empty FROM t")) {
-              while (row.step()) {
-                distinct.add(row.columnText(0));
-                for (int column : List.of(0, 1)) {
-                  assertThat(
-                          EncodedValues.value(
-                              out ->
-                                  ValueWriter.write(
-                                      out, row, column, PgType.ofDeclared(type), true)))
-                      .isNotNull();
-                }
-              }
+      reader.transact(session -> {
+        try (Statement row = session.prepare("SELECT v, empty FROM t")) {
+          while (row.step()) {
+            distinct.add(row.columnText(0));
+            for (int column : List.of(0, 1)) {
+              assertThat(
+                      EncodedValues.value(out ->
+                          ValueWriter.write(out, row, column, PgType.ofDeclared(type), true)))
+                  .isNotNull();
             }
-            return true;
-          });
+          }
+        }
+        return true;
+      });
       assertThat(distinct).hasSize(20);
     }
   }

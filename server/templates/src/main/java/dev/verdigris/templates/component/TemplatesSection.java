@@ -82,10 +82,8 @@ public final class TemplatesSection implements ComponentType<TemplatesConfig> {
           .find(TARGET, name)
           .map(target -> target.toAbsolutePath().normalize())
           .filter(target -> !targets.add(target))
-          .ifPresent(
-              target ->
-                  values.reject(
-                      TARGET, name, "two entries of " + TABLE + " would write " + target));
+          .ifPresent(target ->
+              values.reject(TARGET, name, "two entries of " + TABLE + " would write " + target));
       Optional<Path> source =
           values.find(SOURCE, name).map(each -> each.toAbsolutePath().normalize());
       if (source.isPresent()
@@ -103,17 +101,16 @@ public final class TemplatesSection implements ComponentType<TemplatesConfig> {
   public TemplatesConfig read(Values values) {
     return new TemplatesConfig(
         values.names(TABLE).stream()
-            .map(
-                name ->
-                    new TemplatesConfig.Entry(
-                        values.get(SOURCE, name),
-                        values.get(TARGET, name),
-                        values.get(COMMAND, name),
-                        values.get(COMMAND_TIMEOUT, name),
-                        Duration.ofMillis(values.get(DELAY_LEAST, name)),
-                        Duration.ofMillis(values.get(DELAY_MOST, name)),
-                        values.get(CHECK, name),
-                        Duration.ofMillis(values.get(COMMAND_INTERVAL, name))))
+            .map(name ->
+                new TemplatesConfig.Entry(
+                    values.get(SOURCE, name),
+                    values.get(TARGET, name),
+                    values.get(COMMAND, name),
+                    values.get(COMMAND_TIMEOUT, name),
+                    Duration.ofMillis(values.get(DELAY_LEAST, name)),
+                    Duration.ofMillis(values.get(DELAY_MOST, name)),
+                    values.get(CHECK, name),
+                    Duration.ofMillis(values.get(COMMAND_INTERVAL, name))))
             .toList());
   }
 }

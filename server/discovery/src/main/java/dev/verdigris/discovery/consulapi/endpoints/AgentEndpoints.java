@@ -144,11 +144,10 @@ record AgentEndpoints(Catalog catalog, CatalogReader reader, Endpoints.Agent age
 
   private Reply reload(Request request) {
     request.caller().require(Access.WRITE, Resource.AGENT, localName());
-    return new Reply.Write(
-        () -> {
-          List<String> errors = agent.reload();
-          return errors.isEmpty() ? Response.OK : Response.text(500, String.join("\n", errors));
-        });
+    return new Reply.Write(() -> {
+      List<String> errors = agent.reload();
+      return errors.isEmpty() ? Response.OK : Response.text(500, String.join("\n", errors));
+    });
   }
 
   /// Returns the sections that `consul info` prints.
@@ -172,21 +171,19 @@ record AgentEndpoints(Catalog catalog, CatalogReader reader, Endpoints.Agent age
     boolean isAllDatacenters = request.flag("wan");
     Selector<Member> selector = Selector.parse(request, MEMBER);
     String datacenter = catalog.localNode().datacenter();
-    return read(
-        () -> {
-          Set<String> left = agent.leftNodes();
-          return Response.json(
-              JsonType.listOf(MEMBER),
-              catalog.nodes().stream()
-                  .filter(each -> each.liveness() != NodeLiveness.EXTERNAL)
-                  .filter(each -> Visibility.ofNode(request, each.name()))
-                  .filter(
-                      each ->
-                          isAllDatacenters || each.node().datacenter().equalsIgnoreCase(datacenter))
-                  .map(each -> member(each.node(), status(each, left)))
-                  .filter(selector.start())
-                  .toList());
-        });
+    return read(() -> {
+      Set<String> left = agent.leftNodes();
+      return Response.json(
+          JsonType.listOf(MEMBER),
+          catalog.nodes().stream()
+              .filter(each -> each.liveness() != NodeLiveness.EXTERNAL)
+              .filter(each -> Visibility.ofNode(request, each.name()))
+              .filter(
+                  each -> isAllDatacenters || each.node().datacenter().equalsIgnoreCase(datacenter))
+              .map(each -> member(each.node(), status(each, left)))
+              .filter(selector.start())
+              .toList());
+    });
   }
 
   private static int status(NodeView node, Set<String> left) {
@@ -209,28 +206,26 @@ record AgentEndpoints(Catalog catalog, CatalogReader reader, Endpoints.Agent age
 
   private Reply services(Request request) {
     Selector<Instance> selector = Selector.parse(request, ConsulJson.AGENT_SERVICE);
-    return read(
-        () ->
-            Response.json(
-                JsonType.mapOf(ConsulJson.AGENT_SERVICE),
-                CatalogEndpoints.byId(
-                    localInstances()
-                        .filter(each -> Visibility.ofService(request, each))
-                        .filter(selector.start())
-                        .toList())));
+    return read(() ->
+        Response.json(
+            JsonType.mapOf(ConsulJson.AGENT_SERVICE),
+            CatalogEndpoints.byId(
+                localInstances()
+                    .filter(each -> Visibility.ofService(request, each))
+                    .filter(selector.start())
+                    .toList())));
   }
 
   private Reply checks(Request request) {
     Selector<CheckEntry> selector = Selector.parse(request, ConsulJson.CHECK);
-    return read(
-        () -> {
-          var byId = new TreeMap<String, CheckEntry>();
-          localChecks()
-              .filter(each -> Visibility.ofLocalCheck(request, each))
-              .filter(selector.start())
-              .forEach(each -> byId.put(each.check().id(), each));
-          return Response.json(JsonType.mapOf(ConsulJson.CHECK), byId);
-        });
+    return read(() -> {
+      var byId = new TreeMap<String, CheckEntry>();
+      localChecks()
+          .filter(each -> Visibility.ofLocalCheck(request, each))
+          .filter(selector.start())
+          .forEach(each -> byId.put(each.check().id(), each));
+      return Response.json(JsonType.mapOf(ConsulJson.CHECK), byId);
+    });
   }
 
   private static boolean isOwnCheck(CheckEntry entry) {
@@ -246,14 +241,12 @@ record AgentEndpoints(Catalog catalog, CatalogReader reader, Endpoints.Agent age
     String known = request.text("hash");
     Duration timeout = request.timeout();
     Reply.Read read =
-        read(
-            () -> {
-              Instance instance = localInstance(request, id);
-              String hash = contentHash(instance);
-              return Response.json(
-                      ConsulJson.AGENT_SERVICE.string("ContentHash", _ -> hash), instance)
-                  .withHeader("X-Consul-ContentHash", hash);
-            });
+        read(() -> {
+          Instance instance = localInstance(request, id);
+          String hash = contentHash(instance);
+          return Response.json(ConsulJson.AGENT_SERVICE.string("ContentHash", _ -> hash), instance)
+              .withHeader("X-Consul-ContentHash", hash);
+        });
     return new Reply.Blocking(
         listener -> catalog.watch(new Topic.OfNode(localName()), listener),
         () -> {
@@ -297,26 +290,24 @@ record AgentEndpoints(Catalog catalog, CatalogReader reader, Endpoints.Agent age
       Function<List<Instance>, Response> json) {
     boolean isText = request.text("format").equals("text") || request.acceptsText();
     String name = request.argument();
-    return read(
-        () -> {
-          List<Instance> found = instances.get();
-          Status worst =
-              found.stream()
-                  .map(Instance::status)
-                  .reduce(Status::worst)
-                  .orElseThrow(
-                      () -> new ApiException(404, "this node has no service named " + name));
-          int code =
-              switch (worst) {
-                case PASSING -> 200;
-                case WARNING -> 429;
-                case CRITICAL -> 503;
-              };
-          boolean isInMaintenance = found.stream().anyMatch(Instance::isInMaintenance);
-          return isText
-              ? Response.text(code, isInMaintenance ? "maintenance" : worst.label())
-              : json.apply(found).withStatus(code);
-        });
+    return read(() -> {
+      List<Instance> found = instances.get();
+      Status worst =
+          found.stream()
+              .map(Instance::status)
+              .reduce(Status::worst)
+              .orElseThrow(() -> new ApiException(404, "this node has no service named " + name));
+      int code =
+          switch (worst) {
+            case PASSING -> 200;
+            case WARNING -> 429;
+            case CRITICAL -> 503;
+          };
+      boolean isInMaintenance = found.stream().anyMatch(Instance::isInMaintenance);
+      return isText
+          ? Response.text(code, isInMaintenance ? "maintenance" : worst.label())
+          : json.apply(found).withStatus(code);
+    });
   }
 
   private Reply.Read read(Supplier<Response> render) {

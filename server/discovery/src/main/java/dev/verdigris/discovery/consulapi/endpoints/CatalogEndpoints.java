@@ -35,12 +35,11 @@ record CatalogEndpoints(Catalog catalog, CatalogReader reader) {
 
   private static final Response NULL = Response.json(JsonGenerator::writeNull);
   private static final Response NO_SERVICE_LIST =
-      Response.json(
-          out ->
-              out.writeStartObject()
-                  .writeNullProperty("Node")
-                  .writeNullProperty("Services")
-                  .writeEndObject());
+      Response.json(out ->
+          out.writeStartObject()
+              .writeNullProperty("Node")
+              .writeNullProperty("Services")
+              .writeEndObject());
 
   List<Route> routes() {
     return List.of(

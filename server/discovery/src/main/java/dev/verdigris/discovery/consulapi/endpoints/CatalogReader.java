@@ -66,14 +66,13 @@ final class CatalogReader {
     return catalog.datacenters().stream()
         .filter(requested::equalsIgnoreCase)
         .findFirst()
-        .orElseThrow(
-            () ->
-                new ApiException(
-                    500,
-                    "No path to datacenter "
-                        + requested
-                        + "; the known datacenters are "
-                        + datacenters()));
+        .orElseThrow(() ->
+            new ApiException(
+                500,
+                "No path to datacenter "
+                    + requested
+                    + "; the known datacenters are "
+                    + datacenters()));
   }
 
   /// Returns the datacenters of this cluster, and then the other regions.
@@ -185,10 +184,8 @@ final class CatalogReader {
             var nanos = new HashMap<String, Long>();
             selected =
                 selected.sorted(
-                    Comparator.comparingLong(
-                        each ->
-                            nanos.computeIfAbsent(
-                                nodeOf.apply(each).name(), catalog::roundTripNanos)));
+                    Comparator.comparingLong(each ->
+                        nanos.computeIfAbsent(nodeOf.apply(each).name(), catalog::roundTripNanos)));
           }
           return Response.json(JsonType.listOf(type), selected.toList());
         });

@@ -83,11 +83,10 @@ record KvEndpoints(KvStore kv, CatalogReader reader) {
     List<String> keys =
         kv.keys(range).stream()
             .filter(visible)
-            .map(
-                key -> {
-                  int end = separator.isEmpty() ? -1 : key.indexOf(separator, range.key().length());
-                  return end < 0 ? key : key.substring(0, end + separator.length());
-                })
+            .map(key -> {
+              int end = separator.isEmpty() ? -1 : key.indexOf(separator, range.key().length());
+              return end < 0 ? key : key.substring(0, end + separator.length());
+            })
             .distinct()
             .toList();
     return keys.isEmpty() && !range.key().isEmpty()
@@ -109,12 +108,11 @@ record KvEndpoints(KvStore kv, CatalogReader reader) {
     if (isRaw) {
       return Response.raw(entries.getFirst().value());
     }
-    return Response.json(
-        out -> {
-          out.writeStartArray();
-          entries.forEach(entry -> write(out, entry));
-          out.writeEndArray();
-        });
+    return Response.json(out -> {
+      out.writeStartArray();
+      entries.forEach(entry -> write(out, entry));
+      out.writeEndArray();
+    });
   }
 
   private static void write(JsonGenerator out, KvStore.Entry entry) {
@@ -171,12 +169,11 @@ record KvEndpoints(KvStore kv, CatalogReader reader) {
                   out.writeStartObject()
                       .writeNullProperty("Results")
                       .writeArrayPropertyStart("Errors");
-                  errors.forEach(
-                      (index, what) ->
-                          out.writeStartObject()
-                              .writeNumberProperty("OpIndex", index)
-                              .writeStringProperty("What", what)
-                              .writeEndObject());
+                  errors.forEach((index, what) ->
+                      out.writeStartObject()
+                          .writeNumberProperty("OpIndex", index)
+                          .writeStringProperty("What", what)
+                          .writeEndObject());
                   out.writeEndArray().writeEndObject();
                 })
             .withStatus(409);
@@ -196,17 +193,16 @@ record KvEndpoints(KvStore kv, CatalogReader reader) {
       }
     }
     kv.apply(changes, request.caller().auditor()::watch);
-    return Response.json(
-        out -> {
-          out.writeStartObject().writeArrayPropertyStart("Results");
-          for (KvChange.Put each : puts) {
+    return Response.json(out -> {
+      out.writeStartObject().writeArrayPropertyStart("Results");
+      for (KvChange.Put each : puts) {
 
-            out.writeStartObject().writeName("KV");
-            write(out, kv.describe(each.key(), each.flags()));
-            out.writeEndObject();
-          }
-          out.writeEndArray().writeNullProperty("Errors").writeEndObject();
-        });
+        out.writeStartObject().writeName("KV");
+        write(out, kv.describe(each.key(), each.flags()));
+        out.writeEndObject();
+      }
+      out.writeEndArray().writeNullProperty("Errors").writeEndObject();
+    });
   }
 
   private Reply delete(Request request) {
@@ -226,11 +222,10 @@ record KvEndpoints(KvStore kv, CatalogReader reader) {
 
   private static Reply write(Runnable change) {
     return new Reply.Write(
-        guarded(
-            () -> {
-              change.run();
-              return TRUE;
-            }));
+        guarded(() -> {
+          change.run();
+          return TRUE;
+        }));
   }
 
   private KeyRange range(Request request, boolean isPrefix) {

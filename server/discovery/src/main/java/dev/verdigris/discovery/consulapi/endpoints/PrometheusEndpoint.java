@@ -48,9 +48,8 @@ record PrometheusEndpoint(Catalog catalog, CatalogReader reader) {
           return Response.json(
               TARGET_GROUPS,
               catalog.services().stream()
-                  .filter(
-                      each ->
-                          names.isEmpty() || names.stream().anyMatch(each.name()::equalsIgnoreCase))
+                  .filter(each ->
+                      names.isEmpty() || names.stream().anyMatch(each.name()::equalsIgnoreCase))
                   .flatMap(each -> CatalogReader.select(each, onlyPassing, selected))
                   .toList());
         });

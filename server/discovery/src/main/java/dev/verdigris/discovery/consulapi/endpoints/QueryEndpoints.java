@@ -86,29 +86,27 @@ record QueryEndpoints(Catalog catalog, CatalogReader reader, QueryStore store) {
     if (!chosen.isEmpty() && !QueryDefinition.isId(chosen)) {
       throw Request.invalid("id", "a UUID", chosen);
     }
-    return new Reply.Write(
-        () -> {
-          String id = chosen.isEmpty() ? UUID.randomUUID().toString() : chosen;
-          PreparedQuery old = store.current().withId(id);
-          if (old != null) {
-            request.caller().require(Access.WRITE, Resource.QUERY, old.definition().name());
-          }
-          write(request, id, definition);
-          return json(Json.write(Map.of("ID", id)));
-        });
+    return new Reply.Write(() -> {
+      String id = chosen.isEmpty() ? UUID.randomUUID().toString() : chosen;
+      PreparedQuery old = store.current().withId(id);
+      if (old != null) {
+        request.caller().require(Access.WRITE, Resource.QUERY, old.definition().name());
+      }
+      write(request, id, definition);
+      return json(Json.write(Map.of("ID", id)));
+    });
   }
 
   /// @param definition null to delete the query
   private Reply replace(Request request, @Nullable QueryDefinition definition) {
     requireLocal(request);
     String id = request.argument("a query ID");
-    return new Reply.Write(
-        () -> {
-          PreparedQuery old = found(store.current().withId(id));
-          request.caller().require(Access.WRITE, Resource.QUERY, old.definition().name());
-          write(request, old.id(), definition);
-          return Response.OK;
-        });
+    return new Reply.Write(() -> {
+      PreparedQuery old = found(store.current().withId(id));
+      request.caller().require(Access.WRITE, Resource.QUERY, old.definition().name());
+      write(request, old.id(), definition);
+      return Response.OK;
+    });
   }
 
   private void write(Request request, String id, @Nullable QueryDefinition definition) {
@@ -218,24 +216,22 @@ record QueryEndpoints(Catalog catalog, CatalogReader reader, QueryStore store) {
   }
 
   private static String describe(List<PreparedQuery> queries) {
-    return Json.generate(
-        json -> {
-          json.writeStartArray();
-          queries.forEach(each -> write(json, each));
-          json.writeEndArray();
-        });
+    return Json.generate(json -> {
+      json.writeStartArray();
+      queries.forEach(each -> write(json, each));
+      json.writeEndArray();
+    });
   }
 
   private static String explain(PreparedQuery query, long index) {
-    return Json.generate(
-        json -> {
-          write(json.writeStartObject().writeName("Query"), query);
-          json.writeNumberProperty("Index", index);
-          json.writeNumberProperty("LastContact", 0);
-          json.writeBooleanProperty("KnownLeader", true);
-          json.writeStringProperty("ConsistencyLevel", "");
-          json.writeEndObject();
-        });
+    return Json.generate(json -> {
+      write(json.writeStartObject().writeName("Query"), query);
+      json.writeNumberProperty("Index", index);
+      json.writeNumberProperty("LastContact", 0);
+      json.writeBooleanProperty("KnownLeader", true);
+      json.writeStringProperty("ConsistencyLevel", "");
+      json.writeEndObject();
+    });
   }
 
   private static void write(JsonGenerator json, PreparedQuery query) {

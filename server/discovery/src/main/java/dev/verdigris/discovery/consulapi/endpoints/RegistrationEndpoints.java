@@ -83,32 +83,30 @@ record RegistrationEndpoints(
   }
 
   private Reply changeInstance(Request request, String id, Change change) {
-    return agentWrite(
-        () ->
-            exclusively(
-                id,
-                () -> {
-                  guard.changeLocal(request.caller(), id);
-                  change.apply();
-                }));
+    return agentWrite(() ->
+        exclusively(
+            id,
+            () -> {
+              guard.changeLocal(request.caller(), id);
+              change.apply();
+            }));
   }
 
   private Reply registerService(Request request) {
     boolean replaceChecks = request.flag("replace-existing-checks");
-    return agentWrite(
-        () -> {
-          ServiceDefinition definition = Definitions.parseService(JsonBody.definition(request));
-          exclusively(
-              definition.service().id(),
-              () -> {
-                guard.registerService(request.caller(), definition);
-                audited(request)
-                    .register(
-                        catalog.localNode(),
-                        List.of(definition.service()),
-                        () -> registry.register(definition, replaceChecks));
-              });
-        });
+    return agentWrite(() -> {
+      ServiceDefinition definition = Definitions.parseService(JsonBody.definition(request));
+      exclusively(
+          definition.service().id(),
+          () -> {
+            guard.registerService(request.caller(), definition);
+            audited(request)
+                .register(
+                    catalog.localNode(),
+                    List.of(definition.service()),
+                    () -> registry.register(definition, replaceChecks));
+          });
+    });
   }
 
   private Reply deregisterService(Request request) {
@@ -140,26 +138,24 @@ record RegistrationEndpoints(
   }
 
   private Reply registerCheck(Request request) {
-    return agentWrite(
-        () -> {
-          CheckDefinition check = Definitions.check(JsonBody.definition(request));
-          exclusively(
-              check.serviceId(),
-              () -> {
-                guard.registerCheck(request.caller(), check);
-                registry.registerCheck(check);
-                audited(request).recordCheck(check);
-              });
-        });
+    return agentWrite(() -> {
+      CheckDefinition check = Definitions.check(JsonBody.definition(request));
+      exclusively(
+          check.serviceId(),
+          () -> {
+            guard.registerCheck(request.caller(), check);
+            registry.registerCheck(check);
+            audited(request).recordCheck(check);
+          });
+    });
   }
 
   private Reply deregisterCheck(Request request) {
     String id = request.argument("a check ID");
-    return agentWrite(
-        () -> {
-          guard.changeCheck(request.caller(), id);
-          audited(request).deregisterCheck(id);
-        });
+    return agentWrite(() -> {
+      guard.changeCheck(request.caller(), id);
+      audited(request).deregisterCheck(id);
+    });
   }
 
   private Reply report(Request request, Status status) {
@@ -182,18 +178,16 @@ record RegistrationEndpoints(
   /// Goes straight from the event loop to the health thread, because watchers are waiting.
   private Reply updateTtl(Request request, String id, Status status, String output) {
     guard.changeCheck(request.caller(), id);
-    return new Reply.AsyncWrite(
-        () ->
-            registry
-                .updateTtlAsync(id, status, output)
-                .thenApply(_ -> Response.OK)
-                .exceptionally(
-                    wrapped -> {
-                      if (wrapped.getCause() instanceof RegistryException rejected) {
-                        return rejection(rejected);
-                      }
-                      throw new CompletionException(wrapped.getCause());
-                    }));
+    return new Reply.AsyncWrite(() ->
+        registry
+            .updateTtlAsync(id, status, output)
+            .thenApply(_ -> Response.OK)
+            .exceptionally(wrapped -> {
+              if (wrapped.getCause() instanceof RegistryException rejected) {
+                return rejection(rejected);
+              }
+              throw new CompletionException(wrapped.getCause());
+            }));
   }
 
   private Reply registerExternal(Request request) {
@@ -260,18 +254,17 @@ record RegistrationEndpoints(
     String name = request.argument("a node name");
     boolean prune = request.flag("prune");
     reader.requireReady();
-    return agentWrite(
-        () -> {
-          NodeView node = catalog.node(name);
-          if (node == null || node.liveness() == NodeLiveness.EXTERNAL) {
-            throw new ApiException(404, "No node found with name " + name);
-          } else if (node.liveness() != NodeLiveness.ALIVE) {
-            if (prune) {
-              agent.removeMember(node.name());
-            }
-            audited(request).deregisterNode(node.name());
-          }
-        });
+    return agentWrite(() -> {
+      NodeView node = catalog.node(name);
+      if (node == null || node.liveness() == NodeLiveness.EXTERNAL) {
+        throw new ApiException(404, "No node found with name " + name);
+      } else if (node.liveness() != NodeLiveness.ALIVE) {
+        if (prune) {
+          agent.removeMember(node.name());
+        }
+        audited(request).deregisterNode(node.name());
+      }
+    });
   }
 
   private static Reply agentWrite(Change change) {
@@ -279,17 +272,16 @@ record RegistrationEndpoints(
   }
 
   private static Reply write(Response success, Change change) {
-    return new Reply.Write(
-        () -> {
-          try {
-            change.apply();
-            return success;
-          } catch (InvalidDefinitionException invalid) {
-            return rejection(invalid);
-          } catch (RegistryException rejected) {
-            return rejection(rejected);
-          }
-        });
+    return new Reply.Write(() -> {
+      try {
+        change.apply();
+        return success;
+      } catch (InvalidDefinitionException invalid) {
+        return rejection(invalid);
+      } catch (RegistryException rejected) {
+        return rejection(rejected);
+      }
+    });
   }
 
   private static Response rejection(InvalidDefinitionException invalid) {

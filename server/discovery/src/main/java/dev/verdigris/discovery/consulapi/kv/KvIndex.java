@@ -72,18 +72,17 @@ final class KvIndex {
         versions.remove(deleted);
         deletions.put(deleted, index);
       }
-      fingerprints.forEach(
-          (key, fingerprint) -> {
-            Version old = versions.get(key);
-            if (old == null || old.fingerprint() != fingerprint) {
-              versions.put(
-                  key,
-                  new Version(
-                      old == null ? revision : old.createRevision(), revision, index, fingerprint));
-              deletions.remove(key);
-              changed.add(key);
-            }
-          });
+      fingerprints.forEach((key, fingerprint) -> {
+        Version old = versions.get(key);
+        if (old == null || old.fingerprint() != fingerprint) {
+          versions.put(
+              key,
+              new Version(
+                  old == null ? revision : old.createRevision(), revision, index, fingerprint));
+          deletions.remove(key);
+          changed.add(key);
+        }
+      });
       if (deletions.size() > DELETIONS_MAX) {
         deletions.clear();
         floor = index;

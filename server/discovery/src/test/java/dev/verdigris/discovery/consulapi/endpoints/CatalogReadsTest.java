@@ -68,19 +68,17 @@ class CatalogReadsTest {
 
   @BeforeEach
   void start() throws IOException {
-    catalog.edit(
-        edit ->
-            edit.putNode(
-                    new Node(
-                        "a", "1", "10.0.0.1", "dc1", Map.of("wan", "w"), Map.of("rack-id", "r:1")))
-                .putNode(catalog.localNode())
-                .putNode(Node.of("c", "10.0.0.3"))
-                .putNode(new Node("far", "2", "10.1.0.1", "dc2", Map.of(), Map.of()))
-                .putService("a", Service.of("web-a", "web", "fd00::1", 80, "x", "y"))
-                .putService("b", Service.of("web-b", "web", "", 80))
-                .putService("c", Service.of("web-c", "web", "", 80))
-                .putService("far", Service.of("web-far", "web", "", 80))
-                .putService("a", Service.of("db-a", "db", "", 5432)));
+    catalog.edit(edit ->
+        edit.putNode(
+                new Node("a", "1", "10.0.0.1", "dc1", Map.of("wan", "w"), Map.of("rack-id", "r:1")))
+            .putNode(catalog.localNode())
+            .putNode(Node.of("c", "10.0.0.3"))
+            .putNode(new Node("far", "2", "10.1.0.1", "dc2", Map.of(), Map.of()))
+            .putService("a", Service.of("web-a", "web", "fd00::1", 80, "x", "y"))
+            .putService("b", Service.of("web-b", "web", "", 80))
+            .putService("c", Service.of("web-c", "web", "", 80))
+            .putService("far", Service.of("web-far", "web", "", 80))
+            .putService("a", Service.of("db-a", "db", "", 5432)));
     var reader = new CatalogReader(catalog, new SharedSync(() -> sync.run()));
     var routes = new ArrayList<Route>(new HealthEndpoints(catalog, reader).routes());
     routes.addAll(new CatalogEndpoints(catalog, reader).routes());

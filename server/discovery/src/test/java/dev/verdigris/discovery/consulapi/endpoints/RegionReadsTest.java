@@ -40,10 +40,9 @@ class RegionReadsTest {
 
   @BeforeEach
   void start() throws IOException {
-    catalog.edit(
-        edit ->
-            edit.putNode(catalog.localNode())
-                .putService("a", withFailover(Service.of("web-a", "web", "", 80))));
+    catalog.edit(edit ->
+        edit.putNode(catalog.localNode())
+            .putService("a", withFailover(Service.of("web-a", "web", "", 80))));
     catalog.setRegions(List.of(eu, asia), Set.of());
     listener =
         new TestListener(
@@ -77,10 +76,9 @@ class RegionReadsTest {
   void datacenterOfThisClusterHidesARegionOnlyWhileItHasALiveNode() throws IOException {
     catalog.markReady();
     String path = "health/service/web?dc=eu";
-    catalog.edit(
-        edit ->
-            edit.putNode(new Node("old", "old", "10.9.0.1", "eu", Map.of(), Map.of()))
-                .putService("old", Service.of("web-old", "web", "", 80)));
+    catalog.edit(edit ->
+        edit.putNode(new Node("old", "old", "10.9.0.1", "eu", Map.of(), Map.of()))
+            .putService("old", Service.of("web-old", "web", "", 80)));
     assertThat(client.get(path).body()).contains("web-old").doesNotContain("web-eu");
 
     catalog.edit(edit -> edit.setOwnerStatus("old", OwnerStatus.FAILED));

@@ -63,11 +63,10 @@ class ListenerTest {
   }
 
   private Reply store(Request request) {
-    return new Reply.Write(
-        () -> {
-          writes.add(new String(request.body(), StandardCharsets.UTF_8));
-          return Response.OK;
-        });
+    return new Reply.Write(() -> {
+      writes.add(new String(request.body(), StandardCharsets.UTF_8));
+      return Response.OK;
+    });
   }
 
   private Reply threadName(boolean isSmall) {

@@ -122,12 +122,11 @@ final class DropTables {
             .map(Source.Table::exposedName)
             .toList();
     return reads(view, table)
-        && parsed.contains(
-            node ->
-                node instanceof Expression.Column read
-                    && read.name().is(column)
-                    && (read.table() == null
-                        || aliases.stream().anyMatch(alias -> alias.is(read.table()))));
+        && parsed.contains(node ->
+            node instanceof Expression.Column read
+                && read.name().is(column)
+                && (read.table() == null
+                    || aliases.stream().anyMatch(alias -> alias.is(read.table()))));
   }
 
   /// Returns the notice that a dependent object is dropped.

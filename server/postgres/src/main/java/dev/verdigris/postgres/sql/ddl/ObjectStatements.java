@@ -165,10 +165,8 @@ public final class ObjectStatements {
     CreateTable table = schema.definition(child);
     return table != null
         && TableConstraints.of(table).stream()
-            .anyMatch(
-                entry ->
-                    entry.constraint() instanceof Constraint.ForeignKey key
-                        && key.table().is(parent));
+            .anyMatch(entry ->
+                entry.constraint() instanceof Constraint.ForeignKey key && key.table().is(parent));
   }
 
   private CreateTable table(String name) {
@@ -201,9 +199,8 @@ public final class ObjectStatements {
         _ ->
             names.stream()
                 .map(name -> LockingClauses.wholeTable(table(name).name().text(), strength, policy))
-                .<PostgresCommand>map(
-                    query ->
-                        Run.of("SELECT", "SELECT 1").with(new Locking.Acquires(List.of(query))))
+                .<PostgresCommand>map(query ->
+                    Run.of("SELECT", "SELECT 1").with(new Locking.Acquires(List.of(query))))
                 .toList());
   }
 

@@ -296,10 +296,8 @@ public final class SchemaChangeChecks {
     for (ColumnDefinition other : table.columns()) {
       boolean isDropped =
           alter.changes().stream()
-              .anyMatch(
-                  change ->
-                      change instanceof AlterTable.DropColumn drop
-                          && drop.column().is(other.name()));
+              .anyMatch(change ->
+                  change instanceof AlterTable.DropColumn drop && drop.column().is(other.name()));
       List<Constraint> generated =
           other.constraints().stream().filter(Constraint.Generated.class::isInstance).toList();
       if (!isDropped && columnsIn(generated).stream().anyMatch(column::is)) {
@@ -318,11 +316,10 @@ public final class SchemaChangeChecks {
                 .anyMatch(
                     each -> each instanceof Constraint.Default stored && !stored.value().isNull())
             && alter.changes().stream()
-                .noneMatch(
-                    change ->
-                        change instanceof AlterTable.SetDefault drop
-                            && drop.value() == null
-                            && drop.column().is(column.name()));
+                .noneMatch(change ->
+                    change instanceof AlterTable.SetDefault drop
+                        && drop.value() == null
+                        && drop.column().is(column.name()));
     SqlType to = ColumnTypes.named(set.type(), schema);
     if (keepsDefault
         && to != null

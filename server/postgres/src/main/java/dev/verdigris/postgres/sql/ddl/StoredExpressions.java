@@ -183,10 +183,8 @@ final class StoredExpressions extends Rewriter {
         name.startsWith("substr")
             && call.arguments().stream()
                 .skip(1)
-                .anyMatch(
-                    position ->
-                        position instanceof Expression.Unary
-                            || position.equals(Literal.integer(0)));
+                .anyMatch(position ->
+                    position instanceof Expression.Unary || position.equals(Literal.integer(0)));
     if (hasInexactPosition) {
       throw unsupported(name + " with a position below 1");
     }
@@ -236,10 +234,9 @@ final class StoredExpressions extends Rewriter {
         isJsonText(value)
             && constants.stream()
                 .map(Expression::withoutCast)
-                .allMatch(
-                    other ->
-                        other instanceof Literal literal
-                            && !JSON_TEXT.matcher(literal.text()).matches());
+                .allMatch(other ->
+                    other instanceof Literal literal
+                        && !JSON_TEXT.matcher(literal.text()).matches());
     return isExact ? super.expression(value) : expression(value);
   }
 
@@ -395,9 +392,8 @@ final class StoredExpressions extends Rewriter {
               && !call.arguments().isEmpty() ->
           call.arguments().stream()
               .map(this::typeOf)
-              .reduce(
-                  (one, other) ->
-                      one.isNumber() ? numberType(one, BinaryOperator.PLUS, other) : one)
+              .reduce((one, other) ->
+                  one.isNumber() ? numberType(one, BinaryOperator.PLUS, other) : one)
               .orElseThrow();
       case Binary binary ->
           switch (binary.operator()) {

@@ -92,14 +92,13 @@ public final class StoredValues {
   /// Returns whether an expression has the same value for every row and at any time.
   static boolean isConstant(Expression value) {
     boolean varies =
-        value.contains(
-            node ->
-                node instanceof Select
-                    || node instanceof Expression.Parameter
-                    || node instanceof Expression.Column && !isBoolean(node)
-                    || node instanceof Call call
-                        && (NOW.contains(call.function().folded())
-                            || VOLATILE.contains(call.function().folded())));
+        value.contains(node ->
+            node instanceof Select
+                || node instanceof Expression.Parameter
+                || node instanceof Expression.Column && !isBoolean(node)
+                || node instanceof Call call
+                    && (NOW.contains(call.function().folded())
+                        || VOLATILE.contains(call.function().folded())));
     return !varies && NonDeterministicTerm.in(value).isEmpty();
   }
 

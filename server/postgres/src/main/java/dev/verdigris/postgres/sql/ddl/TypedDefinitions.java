@@ -114,10 +114,8 @@ public final class TypedDefinitions {
     List<Name> key = TableConstraints.primaryKey(table);
     return table.withElements(
         table.columns().stream()
-            .map(
-                column ->
-                    column(
-                        table.name(), column, key.size() == 1 && key.getFirst().is(column.name())))
+            .map(column ->
+                column(table.name(), column, key.size() == 1 && key.getFirst().is(column.name())))
             .toList(),
         table.constraints().stream().map(constraint -> constraint(constraint, "")).toList());
   }
@@ -332,10 +330,8 @@ public final class TypedDefinitions {
 
     boolean replacesDefault =
         alter.changes().stream()
-            .anyMatch(
-                change ->
-                    change instanceof AlterTable.SetDefault other
-                        && other.column().is(set.column()));
+            .anyMatch(change ->
+                change instanceof AlterTable.SetDefault other && other.column().is(set.column()));
     for (Constraint constraint : constraints) {
       if (!replacesDefault
           && constraint instanceof Constraint.Default(var value, var span)

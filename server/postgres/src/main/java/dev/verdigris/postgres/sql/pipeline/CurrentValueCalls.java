@@ -107,10 +107,8 @@ final class CurrentValueCalls {
 
   private static boolean setsDefault(List<Update.Assignment> assignments, ColumnDefinition column) {
     return assignments.stream()
-        .anyMatch(
-            set ->
-                set.value().isCallOf("default")
-                    && IdentityColumns.indexOf(column, set.columns()) >= 0);
+        .anyMatch(set ->
+            set.value().isCallOf("default") && IdentityColumns.indexOf(column, set.columns()) >= 0);
   }
 
   private static boolean reads(Call call, String sequence, Schema schema) {

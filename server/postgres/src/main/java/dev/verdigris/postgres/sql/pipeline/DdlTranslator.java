@@ -89,16 +89,15 @@ public final class DdlTranslator {
       case Command.DropTables all ->
           new Command.DropTables(
               all.drops().stream()
-                  .map(
-                      drop ->
-                          new Command.Drop(
-                              drop.objectType(),
-                              drop.ifExists(),
-                              drop.schema() != null && drop.schema().is("public")
-                                  ? null
-                                  : drop.schema(),
-                              drop.name(),
-                              Span.SYNTHETIC))
+                  .map(drop ->
+                      new Command.Drop(
+                          drop.objectType(),
+                          drop.ifExists(),
+                          drop.schema() != null && drop.schema().is("public")
+                              ? null
+                              : drop.schema(),
+                          drop.name(),
+                          Span.SYNTHETIC))
                   .toList(),
               all.cascade(),
               all.span());
@@ -149,13 +148,12 @@ public final class DdlTranslator {
   private Name freeName(Command.CreateIndex index) {
     List<String> columns =
         index.columns().stream()
-            .map(
-                term ->
-                    switch (term.expression()) {
-                      case Expression.Column column -> TableConstraints.text(column.name());
-                      case Expression.Call call -> call.function().folded();
-                      default -> "expr";
-                    })
+            .map(term ->
+                switch (term.expression()) {
+                  case Expression.Column column -> TableConstraints.text(column.name());
+                  case Expression.Call call -> call.function().folded();
+                  default -> "expr";
+                })
             .toList();
     return Name.of(
         TableConstraints.freeName(index.table(), columns, "idx", translator.schema()::hasObject));

@@ -99,10 +99,8 @@ final class IdentityColumns {
     return index >= 0
         && (!(rows.core() instanceof Select.Values values)
             || values.tuples().stream()
-                .anyMatch(
-                    row ->
-                        index < row.values().size()
-                            && !row.values().get(index).isCallOf("default")));
+                .anyMatch(row ->
+                    index < row.values().size() && !row.values().get(index).isCallOf("default")));
   }
 
   static int indexOf(ColumnDefinition column, List<Name> names) {

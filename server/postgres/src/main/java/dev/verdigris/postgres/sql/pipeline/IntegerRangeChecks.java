@@ -33,19 +33,18 @@ final class IntegerRangeChecks {
   /// Returns a check for each operation that PostgreSQL evaluates for every row.
   List<Expression> of(Node definition) {
     var checks = new ArrayList<Expression>();
-    definition.walk(
-        node -> {
-          if (node instanceof Constraint.Generated generated) {
-            checks.addAll(of(RangeGuard.removeFrom(generated).value()));
-            return false;
-          }
-          if (node instanceof Binary operation
-              && mayOverflow(operation)
-              && bits(operation) < UNLIMITED) {
-            checks.add(check(operation));
-          }
-          return !isConditional(node);
-        });
+    definition.walk(node -> {
+      if (node instanceof Constraint.Generated generated) {
+        checks.addAll(of(RangeGuard.removeFrom(generated).value()));
+        return false;
+      }
+      if (node instanceof Binary operation
+          && mayOverflow(operation)
+          && bits(operation) < UNLIMITED) {
+        checks.add(check(operation));
+      }
+      return !isConditional(node);
+    });
     return checks;
   }
 

@@ -204,15 +204,14 @@ public final class LockingClauses extends StatementRewriter {
   private static void requireTableRows(Select select, Select.Plain plain) {
     var computes = new boolean[1];
     for (ResultColumn column : plain.columns()) {
-      column.walk(
-          node -> {
-            computes[0] |=
-                node instanceof Call call
-                    && (call.over() != null
-                        || AGGREGATES.contains(call.function().folded())
-                        || call.function().is("distinct on"));
-            return !(node instanceof Select);
-          });
+      column.walk(node -> {
+        computes[0] |=
+            node instanceof Call call
+                && (call.over() != null
+                    || AGGREGATES.contains(call.function().folded())
+                    || call.function().is("distinct on"));
+        return !(node instanceof Select);
+      });
     }
     if (computes[0]
         || !select.arms().isEmpty()

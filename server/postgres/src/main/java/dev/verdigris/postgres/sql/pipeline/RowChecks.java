@@ -113,13 +113,12 @@ public final class RowChecks {
         .filter(column -> column.constraints().stream().anyMatch(GeneratedDefault::is))
         .map(ColumnDefinition::name)
         .filter(name -> insert.columns().stream().noneMatch(name::is))
-        .<Expression>map(
-            name ->
-                Expression.call(
-                    Sequences.RECORD_FUNCTION,
-                    Literal.text(Sequences.nameOf(table.name().text(), name.text())),
-                    new Column(null, null, name),
-                    Literal.integer(1)))
+        .<Expression>map(name ->
+            Expression.call(
+                Sequences.RECORD_FUNCTION,
+                Literal.text(Sequences.nameOf(table.name().text(), name.text())),
+                new Column(null, null, name),
+                Literal.integer(1)))
         .toList();
   }
 

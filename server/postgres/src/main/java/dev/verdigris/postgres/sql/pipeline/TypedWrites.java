@@ -76,26 +76,24 @@ final class TypedWrites {
       return;
     }
     for (ResultColumn returned : returning) {
-      returned.walk(
-          node -> {
-            boolean readsOthers =
-                switch (node) {
-                  case ResultColumn.All _ -> true;
-                  case ResultColumn.AllOf all -> !all.table().is(table.exposedName());
-                  case Expression.Column column when column.table() != null ->
-                      !table.exposedName().is(column.table());
-                  case Expression.Column column ->
-                      !hasColumn(own, column.name())
-                          && mayHaveColumn(others, column.name(), schema);
-                  default -> false;
-                };
-            if (readsOthers) {
-              throw new UnsupportedSqlException(
-                  "RETURNING %s is not supported, because it includes a table in FROM or USING; return only columns of the changed table, as in RETURNING %s.*"
-                      .formatted(node.sql(), table.exposedName().sql()));
-            }
-            return !(node instanceof Select);
-          });
+      returned.walk(node -> {
+        boolean readsOthers =
+            switch (node) {
+              case ResultColumn.All _ -> true;
+              case ResultColumn.AllOf all -> !all.table().is(table.exposedName());
+              case Expression.Column column when column.table() != null ->
+                  !table.exposedName().is(column.table());
+              case Expression.Column column ->
+                  !hasColumn(own, column.name()) && mayHaveColumn(others, column.name(), schema);
+              default -> false;
+            };
+        if (readsOthers) {
+          throw new UnsupportedSqlException(
+              "RETURNING %s is not supported, because it includes a table in FROM or USING; return only columns of the changed table, as in RETURNING %s.*"
+                  .formatted(node.sql(), table.exposedName().sql()));
+        }
+        return !(node instanceof Select);
+      });
     }
   }
 
@@ -110,11 +108,8 @@ final class TypedWrites {
             && name.folded().matches("true|false|localtime(stamp)?|(\\w+_)?user|current_\\w+");
     return !isKeyword
         && from.sources().stream()
-            .map(
-                source ->
-                    source instanceof Source.Table table
-                        ? schema.columns(table.name().text())
-                        : null)
+            .map(source ->
+                source instanceof Source.Table table ? schema.columns(table.name().text()) : null)
             .anyMatch(columns -> columns == null || hasColumn(columns, name));
   }
 

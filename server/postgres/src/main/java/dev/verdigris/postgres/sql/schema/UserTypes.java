@@ -127,8 +127,7 @@ public final class UserTypes {
   private static String unescape(String text) {
     return ESCAPE
         .matcher(text)
-        .replaceAll(
-            found ->
-                Matcher.quoteReplacement(Character.toString(Integer.parseInt(found.group(1), 16))));
+        .replaceAll(found ->
+            Matcher.quoteReplacement(Character.toString(Integer.parseInt(found.group(1), 16))));
   }
 }

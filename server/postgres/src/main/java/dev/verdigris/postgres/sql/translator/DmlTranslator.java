@@ -68,16 +68,14 @@ public final class DmlTranslator {
     List<ResultColumn> written = translator.returned(clause);
     List<ResultColumn> translated =
         written.stream()
-            .map(
-                column -> {
-                  if (column instanceof ResultColumn.AllOf all
-                      && all.table().is(table.exposedName())) {
-                    translator.markChanged();
-                    // SQLite allows only an unqualified * here
-                    return new ResultColumn.All(all.span());
-                  }
-                  return translator.resultColumn(column);
-                })
+            .map(column -> {
+              if (column instanceof ResultColumn.AllOf all && all.table().is(table.exposedName())) {
+                translator.markChanged();
+                // SQLite allows only an unqualified * here
+                return new ResultColumn.All(all.span());
+              }
+              return translator.resultColumn(column);
+            })
             .toList();
     outputs = translator.outputs(written, translated);
     return translated;
@@ -205,11 +203,9 @@ public final class DmlTranslator {
                 .withCore(
                     new Select.Values(
                         values.tuples().stream()
-                            .map(
-                                tuple ->
-                                    new Select.Tuple(
-                                        kept.stream().map(tuple.values()::get).toList(),
-                                        tuple.span()))
+                            .map(tuple ->
+                                new Select.Tuple(
+                                    kept.stream().map(tuple.values()::get).toList(), tuple.span()))
                             .toList(),
                         values.span()));
     if (columns.size() < kept.size()) {
@@ -285,16 +281,15 @@ public final class DmlTranslator {
   private List<Update.Assignment> assignments(
       List<Update.Assignment> assignments, Source.Table table) {
     return assignments.stream()
-        .map(
-            assignment -> {
-              List<String> columns = assignment.columns().stream().map(Name::text).toList();
-              if (assignment.value().isCallOf("default")) {
-                translator.markChanged();
-                return assignment.withValue(storedDefault(table, columns.getFirst()));
-              }
-              return assignment.withValue(
-                  translator.assignment(assignment.value(), types(table, columns)));
-            })
+        .map(assignment -> {
+          List<String> columns = assignment.columns().stream().map(Name::text).toList();
+          if (assignment.value().isCallOf("default")) {
+            translator.markChanged();
+            return assignment.withValue(storedDefault(table, columns.getFirst()));
+          }
+          return assignment.withValue(
+              translator.assignment(assignment.value(), types(table, columns)));
+        })
         .toList();
   }
 

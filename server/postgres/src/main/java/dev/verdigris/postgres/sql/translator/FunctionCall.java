@@ -27,16 +27,15 @@ public record FunctionCall(
         case "as" ->
             ((Expression.Call) argument)
                 .arguments()
-                .forEach(
-                    column -> {
-                      Expression named =
-                          column instanceof Expression.Cast cast ? cast.operand() : column;
-                      columns.add(((Column) named).name());
-                      types.add(
-                          column instanceof Expression.Cast cast
-                              ? Types.named(cast.type())
-                              : TypeHint.UNKNOWN);
-                    });
+                .forEach(column -> {
+                  Expression named =
+                      column instanceof Expression.Cast cast ? cast.operand() : column;
+                  columns.add(((Column) named).name());
+                  types.add(
+                      column instanceof Expression.Cast cast
+                          ? Types.named(cast.type())
+                          : TypeHint.UNKNOWN);
+                });
         default -> arguments.add(argument);
       }
     }

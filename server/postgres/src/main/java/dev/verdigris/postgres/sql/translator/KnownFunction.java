@@ -195,17 +195,16 @@ record KnownFunction(
     var functions = new HashMap<String, KnownFunction>();
     TABLE
         .lines()
-        .forEach(
-            line -> {
-              String[] parts = line.split(" +");
-              functions.put(
-                  parts[0],
-                  new KnownFunction(
-                      parts[1].equals(".") ? null : parts[1],
-                      parts[2],
-                      List.of(parts[3].split(",")),
-                      false));
-            });
+        .forEach(line -> {
+          String[] parts = line.split(" +");
+          functions.put(
+              parts[0],
+              new KnownFunction(
+                  parts[1].equals(".") ? null : parts[1],
+                  parts[2],
+                  List.of(parts[3].split(",")),
+                  false));
+        });
     String[] words = CATALOG_FUNCTIONS.strip().split("\\s+");
     for (int i = 0; i < words.length; i += 2) {
       functions.put(words[i], new KnownFunction(null, words[i + 1], List.of("-"), true));

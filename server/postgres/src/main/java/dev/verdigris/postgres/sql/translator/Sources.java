@@ -389,10 +389,9 @@ final class Sources {
       return List.of(new ResultColumn.AllOf(name, Span.SYNTHETIC));
     }
     return relation.columns().stream()
-        .<ResultColumn>map(
-            known ->
-                new ResultColumn.Single(
-                    new Column(null, name, Name.of(known.name())), Name.of(known.name())))
+        .<ResultColumn>map(known ->
+            new ResultColumn.Single(
+                new Column(null, name, Name.of(known.name())), Name.of(known.name())))
         .toList();
   }
 }

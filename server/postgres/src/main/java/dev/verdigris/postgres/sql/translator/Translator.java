@@ -96,9 +96,8 @@ public abstract class Translator extends Rewriter {
     return columns == null
         ? null
         : columns.stream()
-            .map(
-                column ->
-                    new KnownColumn(column.name(), new TypeHint.OfColumn(table, column.name())))
+            .map(column ->
+                new KnownColumn(column.name(), new TypeHint.OfColumn(table, column.name())))
             .toList();
   }
 

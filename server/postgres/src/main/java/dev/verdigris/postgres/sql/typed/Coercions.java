@@ -222,12 +222,11 @@ public final class Coercions {
   private static String jsonString(String text) {
     var json = new StringBuilder("\"");
     text.chars()
-        .forEach(
-            c ->
-                json.append(
-                    c < ' ' || c == '"' || c == '\\'
-                        ? "\\" + 'u' + HexFormat.of().toHexDigits((char) c)
-                        : (char) c));
+        .forEach(c ->
+            json.append(
+                c < ' ' || c == '"' || c == '\\'
+                    ? "\\" + 'u' + HexFormat.of().toHexDigits((char) c)
+                    : (char) c));
     return json.append('"').toString();
   }
 

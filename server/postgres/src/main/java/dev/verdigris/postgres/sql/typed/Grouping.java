@@ -49,27 +49,26 @@ final class Grouping {
   }
 
   void check(Node translated) {
-    translated.walk(
-        node -> {
-          if (!(node instanceof Expression value) || translator.isAggregate(value)) {
-            return !(node instanceof Expression);
-          }
-          if ((hasExpressionKeys || value instanceof Column)
-              && keys.contains(canonical(translator, value))) {
-            return false;
-          }
-          Relation owner = value instanceof Column column ? translator.ownerOf(column) : null;
-          if (owner != null && relations.contains(owner) && !isGroupedByPrimaryKey(owner)) {
-            Name table = owner.name();
-            throw new UnsupportedSqlException(
-                "42803",
-                "column \""
-                    + (table == null ? "" : table.text() + '.')
-                    + ((Column) value).name().text()
-                    + "\" must appear in the GROUP BY clause or be used in an aggregate function");
-          }
-          return true;
-        });
+    translated.walk(node -> {
+      if (!(node instanceof Expression value) || translator.isAggregate(value)) {
+        return !(node instanceof Expression);
+      }
+      if ((hasExpressionKeys || value instanceof Column)
+          && keys.contains(canonical(translator, value))) {
+        return false;
+      }
+      Relation owner = value instanceof Column column ? translator.ownerOf(column) : null;
+      if (owner != null && relations.contains(owner) && !isGroupedByPrimaryKey(owner)) {
+        Name table = owner.name();
+        throw new UnsupportedSqlException(
+            "42803",
+            "column \""
+                + (table == null ? "" : table.text() + '.')
+                + ((Column) value).name().text()
+                + "\" must appear in the GROUP BY clause or be used in an aggregate function");
+      }
+      return true;
+    });
   }
 
   private boolean isGroupedByPrimaryKey(Relation relation) {

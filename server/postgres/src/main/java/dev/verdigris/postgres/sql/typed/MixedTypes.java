@@ -91,21 +91,19 @@ final class MixedTypes {
     if (types.stream().allMatch(type -> type.is(Kind.BOOL) || type.isInteger())) {
       boolean areFlags =
           known.stream()
-              .allMatch(
-                  value ->
-                      coercions.typeOf(value).is(Kind.BOOL)
-                          || value instanceof Literal flag && flag.text().matches("[01]"));
+              .allMatch(value ->
+                  coercions.typeOf(value).is(Kind.BOOL)
+                      || value instanceof Literal flag && flag.text().matches("[01]"));
       return areFlags ? SqlType.BOOL : SqlType.INT8;
     }
     return types.stream().anyMatch(SqlType::isString)
             && types.stream()
-                .allMatch(
-                    type ->
-                        type.isString()
-                            || type.isNumber()
-                            || type.isDateTime()
-                            || type.is(Kind.UUID)
-                            || type.isJson())
+                .allMatch(type ->
+                    type.isString()
+                        || type.isNumber()
+                        || type.isDateTime()
+                        || type.is(Kind.UUID)
+                        || type.isJson())
         ? SqlType.DYNAMIC
         : null;
   }

@@ -93,10 +93,8 @@ final class SelectClauses {
     }
     List<Select.NamedWindow> windows =
         written.windows().stream()
-            .map(
-                named ->
-                    new Select.NamedWindow(
-                        named.name(), calls.window(named.window()), named.span()))
+            .map(named ->
+                new Select.NamedWindow(named.name(), calls.window(named.window()), named.span()))
             .toList();
     core.clauses =
         new Select.Plain(

@@ -137,14 +137,10 @@ final class SetOperations {
           "42601", "each query of a set operation must have the same number of columns");
     }
     return IntStream.range(0, count)
-        .mapToObj(
-            i ->
-                coercions.common(
-                    cores.stream()
-                        .flatMap(core -> core.rows.stream())
-                        .map(row -> row.get(i))
-                        .toList(),
-                    cores.size() > 1 ? "UNION" : "VALUES"))
+        .mapToObj(i ->
+            coercions.common(
+                cores.stream().flatMap(core -> core.rows.stream()).map(row -> row.get(i)).toList(),
+                cores.size() > 1 ? "UNION" : "VALUES"))
         .toList();
   }
 

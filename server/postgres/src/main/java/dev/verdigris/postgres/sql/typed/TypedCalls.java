@@ -77,9 +77,8 @@ final class TypedCalls {
 
   /// Returns whether an untranslated tree calls a function whose result changes with each call.
   static boolean isVolatile(Node written) {
-    return written.contains(
-        node ->
-            node instanceof Expression.Call call && VOLATILE.contains(call.function().folded()));
+    return written.contains(node ->
+        node instanceof Expression.Call call && VOLATILE.contains(call.function().folded()));
   }
 
   Expression call(Expression.Call written) {
@@ -126,10 +125,9 @@ final class TypedCalls {
     boolean hasArrays =
         !arguments.isEmpty()
             && arguments.stream()
-                .allMatch(
-                    value ->
-                        coercions.typeOf(value).is(Kind.ARRAY)
-                            || value instanceof Literal text && text.text().startsWith("'{"));
+                .allMatch(value ->
+                    coercions.typeOf(value).is(Kind.ARRAY)
+                        || value instanceof Literal text && text.text().startsWith("'{"));
     if (MissingFunctions.differsInSqlite(name, arguments.size(), hasArrays)) {
       throw missing(name, arguments);
     }

@@ -283,12 +283,11 @@ final class TypedExpressions {
         boolean isDynamic =
             types.stream().anyMatch(type -> type.is(Kind.DYNAMIC) || type.isString())
                 && types.stream()
-                    .allMatch(
-                        type ->
-                            type.isNumber()
-                                || type.isString()
-                                || type.is(Kind.BOOL)
-                                || TypeRules.isUntyped(type));
+                    .allMatch(type ->
+                        type.isNumber()
+                            || type.isString()
+                            || type.is(Kind.BOOL)
+                            || TypeRules.isUntyped(type));
         yield isDynamic
             ? inSqlite(left, operator, right)
             : resolved(

@@ -173,11 +173,10 @@ public final class TypedTranslator extends Translator {
       if (isStar && table.columns() != null) {
         table.columns().stream()
             .filter(TypedTranslator::isVisible)
-            .forEach(
-                known ->
-                    columns.add(
-                        new ResultColumn.Single(
-                            new Column(null, null, Name.inQuotes(known.name())), null)));
+            .forEach(known ->
+                columns.add(
+                    new ResultColumn.Single(
+                        new Column(null, null, Name.inQuotes(known.name())), null)));
       } else {
         columns.add(column);
       }
@@ -631,11 +630,10 @@ public final class TypedTranslator extends Translator {
                 && scope().uses() == usesBefore
                 && given.stream().allMatch(type -> type.isInteger() || type.is(Kind.UNKNOWN))
                 && arguments.stream()
-                    .noneMatch(
-                        value ->
-                            value instanceof Literal step
-                                && step.text().equals("0")
-                                && value == arguments.getLast());
+                    .noneMatch(value ->
+                        value instanceof Literal step
+                            && step.text().equals("0")
+                            && value == arguments.getLast());
     if (isInSqlite) {
       return null; // streams its rows, or has untyped ones
     }
@@ -645,10 +643,9 @@ public final class TypedTranslator extends Translator {
     if (each.matches()) {
       List<Expression> document =
           arguments.stream()
-              .map(
-                  value ->
-                      coercions.cast(
-                          value, each.group(1).equals("json") ? SqlType.JSON : SqlType.JSONB))
+              .map(value ->
+                  coercions.cast(
+                      value, each.group(1).equals("json") ? SqlType.JSON : SqlType.JSONB))
               .toList();
       arrays =
           List.of(

@@ -67,12 +67,11 @@ public final class MissingFunctions {
   public static boolean mayLackOverload(String name, List<SqlType> arguments) {
     return PARTIAL.contains(name)
         || arguments.stream()
-            .anyMatch(
-                type ->
-                    type.is(Kind.BYTEA)
-                        || type.is(Kind.INET)
-                        || type.is(Kind.CIDR)
-                        || type.is(Kind.TIMETZ))
+            .anyMatch(type ->
+                type.is(Kind.BYTEA)
+                    || type.is(Kind.INET)
+                    || type.is(Kind.CIDR)
+                    || type.is(Kind.TIMETZ))
         || name.equals("substring") && arguments.size() == 3 && !arguments.get(1).isNumber();
   }
 
