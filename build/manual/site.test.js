@@ -19,7 +19,11 @@ function pageTest(name, path, body) {
     page.setDefaultTimeout(120_000);
     const errors = [];
     page.on("pageerror", (error) => errors.push(error.message));
-    page.on("requestfailed", (request) => errors.push(request.url()));
+    page.on("requestfailed", (request) => {
+      const reason = request.failure().errorText;
+      // A redirect cancels the requests of the page that it leaves.
+      if (reason !== "net::ERR_ABORTED") errors.push(`${request.url()}: ${reason}`);
+    });
     await page.goto(new URL(path, SITE).href);
     await body(page);
     assert.deepEqual(errors, []);
