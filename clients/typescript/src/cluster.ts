@@ -80,7 +80,7 @@ export class Cluster {
             const deadline = performance.now() + call.timeout * 1000;
             // A single node gets two attempts, because a pooled connection may have been closed.
             let left = Math.max(2, this.nodes.order.length);
-            for (let ms = BUSY_MS_MIN; ; ) {
+            for (let ms = BUSY_MS_MIN; ;) {
                 const node = await this.nodes.select(
                     candidates(),
                     call,

@@ -274,7 +274,7 @@ export class LiveResult<R = Row> implements AsyncIterable<LiveEvent<R>> {
         let candidates = sortBy(nodes.order, (node) =>
             Number(node !== cause.node),
         );
-        for (let error = cause; ; ) {
+        for (let error = cause; ;) {
             yield { type: "disconnected", error };
             await sleep(Math.random() * this.#backoffMs, this.#closing.signal);
             this.#backoffMs = Math.min(2 * this.#backoffMs, BACKOFF_MS_MAX);
