@@ -39,6 +39,11 @@ public record ProvisionalState(Dependencies awaited, Dependencies stranded) {
     return awaited.get(actor).plus(stranded.get(actor));
   }
 
+  /// Like [#settledAmong], for the state of `node`. Its own versions are provisional only if they are listed.
+  public RangeSet settledOn(ActorId node, ActorId actor, RangeSet versions) {
+    return actor.equals(node) ? versions.minus(listed(actor)) : settledAmong(actor, versions);
+  }
+
   /// Returns those of an actor's `versions` that are not provisional.
   public RangeSet settledAmong(ActorId actor, RangeSet versions) {
     return awaited.holders().isEmpty() && stranded.holders().isEmpty()

@@ -123,10 +123,7 @@ public final class Handover {
     for (var entry : remaining.entrySet()) {
       ActorId actor = entry.getKey();
       // The peer may lack cells of such a version that this node has.
-      RangeSet incomplete =
-          actor.equals(state.peer())
-              ? RangeSet.EMPTY
-              : state.provisional().listed(actor).minus(local.listed(actor));
+      RangeSet incomplete = state.provisional().listed(actor).minus(local.listed(actor));
       RangeSet rest = entry.getValue().minus(state.stored().apply(actor).minus(incomplete));
       if (!rest.equals(entry.getValue())) {
         entry.setValue(rest);

@@ -10,6 +10,7 @@ import dev.verdigris.time.Moment;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -99,15 +100,21 @@ public final class ProvisionalVersions {
     return !contested.isEmpty() && holders.contains(peer);
   }
 
-  /// Returns whether any version from `first` to `last` is provisional. A local one never is.
+  /// Returns whether any version from `first` to `last` is provisional. A local one is so only if it is listed,
+  /// which a restore does when it copies the version into a backup.
   public boolean intersects(ActorId actor, long first, long last) {
-    return !actor.equals(self)
-        && (dependsOnAwaited(actor, first, last)
-            || stranded.versions().intersects(actor, first, last));
+    return dependsOnAwaited(actor, first, last)
+        || includes(stranded.versions(), actor, first, last);
   }
 
   private boolean dependsOnAwaited(ActorId actor, long first, long last) {
-    return awaited.intersects(actor, first, last) || partial.intersects(actor, first, last);
+    return includes(awaited, actor, first, last) || includes(partial, actor, first, last);
+  }
+
+  private boolean includes(Dependencies set, ActorId actor, long first, long last) {
+    return actor.equals(self)
+        ? set.get(self).intersects(first, last)
+        : set.intersects(actor, first, last);
   }
 
   /// Returns whether this node waits for versions that it can expect to receive.
@@ -121,9 +128,6 @@ public final class ProvisionalVersions {
 
   /// Returns the part of the [#state] that a peer adopts if it receives these versions from this node.
   public ProvisionalState stateOf(ActorId actor, long first, long last) {
-    if (actor.equals(self)) {
-      return ProvisionalState.NONE;
-    }
     Dependencies lost = stranded.versions();
     // Without the holders, which nodes would otherwise keep passing to each other.
     return new ProvisionalState(
@@ -214,7 +218,8 @@ public final class ProvisionalVersions {
   /// @param state may omit the actors of which the peer has nothing that this node is missing
   public void onWholePeerState(ActorId peer, SortedMap<ActorId, ActorVersions> state, Moment now) {
     if (holders.onWholeState(peer, now)) {
-      awaited = missing(awaited); // frees space, and changes nothing while there are holders
+      // This frees space. While there are holders, the versions of others need not be listed.
+      awaited = missing(awaited).plus(Dependencies.of(Map.of(self, awaited.get(self))));
       add(missingFrom(state), peer);
     }
     if (holders.isAnySilentFor(unavailableAfter, now)) {

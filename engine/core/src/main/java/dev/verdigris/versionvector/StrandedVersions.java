@@ -53,12 +53,15 @@ final class StrandedVersions {
       return false;
     }
     Dependencies shared =
-        versions.map((actor, listed) ->
-            actor.equals(self) ? RangeSet.EMPTY : listed.intersect(offered.apply(actor)));
+        versions.map((actor, listed) -> {
+          RangeSet common = listed.intersect(offered.apply(actor));
+          // Sync never delivers this node's own versions.
+          return actor.equals(self)
+              ? common.intersect(stored.get(self).completeVersions())
+              : common;
+        });
     if (stored.containsAll(shared)) {
-      repairing =
-          shared.map(
-              (actor, listed) -> actor.equals(peer) ? listed : onPeer.settledAmong(actor, listed));
+      repairing = shared.map((actor, listed) -> onPeer.settledOn(peer, actor, listed));
     }
     return isRepairing();
   }

@@ -49,6 +49,31 @@ class ProvisionalVersionsTest {
   }
 
   @Test
+  void restoredLocalVersionIsProvisionalHereAndForPeersUntilItsDependencyArrives() {
+    store(SELF, 2);
+    provisional.load(
+        new ProvisionalState(versionOf(SELF, 1).plus(versionOf(B, 1)), Dependencies.NONE));
+    assertThat(provisional.intersects(SELF, 1, 1)).isTrue();
+    assertThat(provisional.stateOf(SELF, 1, 1).awaited().get(B)).isEqualTo(RangeSet.of(1, 1));
+    assertThat(provisional.intersects(SELF, 2, 2)).as("written after the restore").isFalse();
+
+    store(B, 1);
+    assertThat(provisional.intersects(SELF, 1, 2)).isFalse();
+  }
+
+  @Test
+  void strandedLocalVersionIsReleasedByARepairFromAPeerThatHasItWhole() {
+    store(SELF, 1);
+    provisional.load(
+        new ProvisionalState(Dependencies.NONE, versionOf(SELF, 1).plus(versionOf(LOST, 1))));
+    assertThat(provisional.intersects(SELF, 1, 1)).isTrue();
+
+    assertThat(provisional.beginRepair(B, versionOf(SELF, 1)::get, ProvisionalState.NONE)).isTrue();
+    provisional.onRepairEnded(true);
+    assertThat(provisional.intersects(SELF, 1, 1)).isFalse();
+  }
+
+  @Test
   void versionThatThePeerStoresDuringTheSyncIsAwaitedToo() {
     provisional.onSyncBegun(B, state(3, 2), true);
     provisional.onDependencies(B, versionOf(B, 3));

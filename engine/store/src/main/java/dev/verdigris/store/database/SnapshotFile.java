@@ -23,7 +23,6 @@ import dev.verdigris.crr.verify.ContentReader;
 import dev.verdigris.crr.versions.EpochTable;
 import dev.verdigris.crr.versions.NewIdentity;
 import dev.verdigris.crr.versions.ShadowTransfer;
-import dev.verdigris.crr.versions.VersionVectorTables;
 import dev.verdigris.crr.versions.ViewFunctions;
 import dev.verdigris.deletion.KeyComparison;
 import dev.verdigris.model.ActorId;
@@ -186,11 +185,7 @@ public final class SnapshotFile {
             replica.apply(
                 List.of(),
                 new EpochState(new EpochTable(sql, new Sites(sql)).load(), null).stored());
-            ActorVersions own =
-                new VersionVectorTables(sql, new Sites(sql))
-                    .load()
-                    .getOrDefault(actor, ActorVersions.EMPTY);
-            new VersionCopier(sql, replica).copy(actor, own);
+            new VersionCopier(sql, replica).copyOwn(actor);
           }
           return true;
         });

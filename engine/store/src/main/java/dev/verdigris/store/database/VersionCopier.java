@@ -55,10 +55,34 @@ final class VersionCopier {
     available.forEach((actor, versions) -> {
       copy(actor, versions);
       RangeSet stored = versions.completeVersions().minus(contested(actor));
-      whole.put(
-          actor, actor.equals(previousActor) ? stored : carriedOver.settledAmong(actor, stored));
+      whole.put(actor, carriedOver.settledOn(previousActor, actor, stored));
     });
     save(both.minus(Dependencies.of(whole)));
+  }
+
+  /// Copies only the transactions of the node itself, because the rest of its database may be damaged. They
+  /// omit the cells that other actors have overwritten, so they are provisional until sync has brought the rest.
+  void copyOwn(ActorId actor) {
+    SortedMap<ActorId, ActorVersions> available =
+        new VersionVectorTables(previous, new Sites(previous)).load();
+    var missing = new TreeMap<ActorId, RangeSet>();
+    available.forEach((each, versions) ->
+        missing.put(each, versions.completeVersions().minus(storedInReplacement(each))));
+    Dependencies sinceBackup = Dependencies.of(missing);
+    copy(actor, available.getOrDefault(actor, ActorVersions.EMPTY));
+    ProvisionalState carriedOver = ProvisionalVersionsTable.load(previous);
+    ProvisionalState provisional =
+        carriedOver.listed(actor).isEmpty() ? incomplete : incomplete.plus(carriedOver);
+    if (sinceBackup.versions().containsKey(actor) && sinceBackup.versions().size() > 1) {
+      provisional =
+          new ProvisionalState(
+              provisional.awaited().plus(sinceBackup).limited(actor), provisional.stranded());
+    }
+    save(provisional);
+  }
+
+  private RangeSet storedInReplacement(ActorId actor) {
+    return replacement.versionVector().getOrDefault(actor, ActorVersions.EMPTY).completeVersions();
   }
 
   private void save(ProvisionalState provisional) {
@@ -68,9 +92,8 @@ final class VersionCopier {
   /// Copies the transactions of one actor that the replacement may lack.
   ///
   /// @param available the actor's versions in the previous database
-  void copy(ActorId actor, ActorVersions available) {
-    RangeSet stored =
-        replacement.versionVector().getOrDefault(actor, ActorVersions.EMPTY).completeVersions();
+  private void copy(ActorId actor, ActorVersions available) {
+    RangeSet stored = storedInReplacement(actor);
     RangeSet missing = available.completeVersions().minus(stored);
     RangeSet inBoth = available.completeVersions().intersect(stored);
     read(actor, missing, replacement::apply);

@@ -11,6 +11,7 @@ import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
+import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.VersionRange;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.LocalTable;
@@ -21,6 +22,7 @@ import dev.verdigris.store.replica.BuiltInObjects;
 import dev.verdigris.time.HybridClock;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -117,11 +119,32 @@ class SnapshotFileTest {
       assertThat(node.actor()).isEqualTo(NODE);
       assertThat(node.digest()).isEqualTo(previous.digest());
       assertThat(node.versionVector()).isEqualTo(previous.versionVector());
+      assertThat(node.loadProvisionalVersions().isEmpty()).isTrue();
       write(node, "INSERT INTO t VALUES (7, 7, 7)");
       assertThat(node.versionVector().getOrDefault(NODE, ActorVersions.EMPTY).head())
           .isEqualTo(new DbVersion(4));
       Peers.sendMissing(node, previous);
       assertThat(rows(previous)).endsWith("777");
+    }
+  }
+
+  @Test
+  void laterWritesOfAResumedActorAwaitWhatMayHaveOverwrittenThem() {
+    try (Replica node = open(database, NODE);
+        Replica peer = Replica.open(ReplicaConfig.memory(ANOTHER), clock)) {
+      peer.applySchema(SCHEMA);
+      write(node, "UPDATE t SET a = 'own' WHERE id = 1");
+      Peers.sendMissing(node, peer);
+      write(peer, "UPDATE t SET a = 'newer' WHERE id = 1");
+      Peers.sendMissing(peer, node);
+    }
+    SnapshotFile.removeActorId(snapshot, () -> false);
+    assertThat(SnapshotFile.resume(snapshot, NODE, OTHER, database, clock)).isTrue();
+    assertConsistent(snapshot);
+    try (Replica node = open(snapshot, OTHER)) {
+      assertThat(rows(node)).startsWith("1peerlater ");
+      assertThat(node.loadProvisionalVersions().awaited().versions())
+          .isEqualTo(Map.of(NODE, RangeSet.of(3, 4), ANOTHER, RangeSet.of(1, 1)));
     }
   }
 
