@@ -31,7 +31,7 @@ final class RowJudge {
 
   private final List<RowCopy> leaders;
 
-  /// Whether some replica may have collected a tombstone that deleted the leaders' row.
+  /// Whether some replica may have collected the leaders' tombstone, or one that deleted their row.
   private final boolean mayBeCollected;
 
   private RowJudge(RowCopy subject, List<RowCopy> copies) {
@@ -40,7 +40,7 @@ final class RowJudge {
     intact = copies.stream().filter(copy -> !copy.row().isDamaged()).toList();
     top = intact.stream().mapToLong(copy -> copy.row().causalLength()).max().orElse(0);
     leaders = intact.stream().filter(copy -> copy.row().causalLength() == top).toList();
-    mayBeCollected = copies.stream().anyMatch(copy -> copy.initialCausalLength() > top + 1);
+    mayBeCollected = copies.stream().anyMatch(copy -> copy.initialCausalLength() > top);
   }
 
   /// @param copies all copies, including `subject`
@@ -84,7 +84,9 @@ final class RowJudge {
 
   private Verdict judgeIntact() {
     if (top % 2 == 0) {
-      return row.isAlive() ? applyDeletion(Kind.MISSED_WRITE) : Verdict.CORRECT;
+      // Without the tombstone, the subject's next insert of the key would lose to it.
+      boolean lacksTombstone = row.causalLength() < top && !mayBeCollected;
+      return row.isAlive() || lacksTombstone ? applyDeletion(Kind.MISSED_WRITE) : Verdict.CORRECT;
     }
     if (mayBeCollected && row.causalLength() < top && mayLeadersBeStale()) {
       return Verdict.IN_FLIGHT;

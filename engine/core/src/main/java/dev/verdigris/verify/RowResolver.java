@@ -50,14 +50,15 @@ final class RowResolver {
       int count = rowCount(fetched);
       for (int i = 0; i < count; i++) {
         var copies = new ArrayList<RowCopy>();
+        boolean isDeleted = isAliveNowhere(fetched, i);
         for (Rows rows : fetched.values()) {
-          // Assuming that no tombstone was collected can only add suspects.
+          // For a live row, assuming that no tombstone was collected can only add suspects.
           copies.add(
               new RowCopy(
                   rows.rows().get(i),
                   rows.versions(),
                   rows.versions(),
-                  1,
+                  isDeleted ? rows.initialCausalLength() : 1,
                   rows.droppedColumns(),
                   rows.deletionBacklog()));
         }
@@ -70,6 +71,10 @@ final class RowResolver {
       from += count;
     }
     return suspects;
+  }
+
+  private static boolean isAliveNowhere(Map<ActorId, Rows> fetched, int index) {
+    return fetched.values().stream().noneMatch(rows -> rows.rows().get(index).isAlive());
   }
 
   private static boolean isFinding(Verdict verdict) {

@@ -7,6 +7,8 @@ import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.verify.VerifyResponse.RowHashes;
 import dev.verdigris.verify.VerifyResponse.Sums;
+import dev.verdigris.verify.VerifyResponse.TableList;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -44,6 +46,10 @@ public final class Verification {
   private final SortedMap<TableRef, String> unreadable = new TreeMap<>();
   private long rows;
 
+  /// Above every tombstone that one of the replicas may have collected. Null until the tables are listed, and
+  /// if a replica cannot hash tombstones.
+  private @Nullable InitialLengths collected;
+
   /// A peer's copy of a row.
   ///
   /// @param hash null if the peer has no such row
@@ -61,21 +67,38 @@ public final class Verification {
     peers.forEach(peer -> statuses.put(peer, PeerStatus.COMPARED));
   }
 
-  /// Returns the tables that the local node or any of the peers has, in order.
+  /// Returns the tables that the local node or any of the peers has, in order. Call it before [#compare].
   public List<TableRef> listTables() throws InterruptedException {
-    var tables = new TreeSet<TableRef>();
+    var lists = new ArrayList<TableList>();
     var request = new VerifyRequest.ListTables();
     VerifyResponse local = replicas.ask(replicas.self(), request);
     askPeers(request)
         .forEach((peer, response) -> {
           try {
-            tables.addAll(expect(VerifyResponse.TableList.class, local).tables());
-            tables.addAll(expect(VerifyResponse.TableList.class, response).tables());
+            lists.add(expect(TableList.class, local));
+            lists.add(expect(TableList.class, response));
           } catch (RequestFailedException failure) {
             statuses.put(peer, failure.status());
           }
         });
-    return List.copyOf(tables);
+    collected = collectedByAny(lists);
+    return lists.stream().flatMap(list -> list.tables().stream()).distinct().sorted().toList();
+  }
+
+  private static @Nullable InitialLengths collectedByAny(List<TableList> lists) {
+    InitialLengths greatest = InitialLengths.NONE;
+    for (TableList list : lists) {
+      InitialLengths lengths = list.lengths();
+      if (lengths == null) {
+        return null;
+      }
+      greatest = greatest.max(lengths);
+    }
+    return greatest;
+  }
+
+  private long tombstonesAbove(TableRef table) {
+    return collected == null ? VerifyRequest.NO_TOMBSTONES : collected.of(table.name());
   }
 
   /// Compares one table with every peer that has not dropped out.
@@ -85,7 +108,12 @@ public final class Verification {
       VerifyResponse response =
           replicas.ask(
               replicas.self(),
-              new VerifyRequest.Digest(table, new KeyRange(after, null), options.rangeRows(), 1));
+              new VerifyRequest.Digest(
+                  table,
+                  new KeyRange(after, null),
+                  options.rangeRows(),
+                  1,
+                  tombstonesAbove(table)));
       if (!(response instanceof Sums local)) {
         unreadable.put(table, PeerStatus.of(response).detail());
         return;
@@ -125,7 +153,8 @@ public final class Verification {
       throws InterruptedException {
     correctCopies.clear();
     // A peer may have more clocks in the range, such as tombstones that this node has collected.
-    var request = new VerifyRequest.Digest(table, range, 2 * options.rangeRows(), 1);
+    var request =
+        new VerifyRequest.Digest(table, range, 2 * options.rangeRows(), 1, tombstonesAbove(table));
     for (Map.Entry<ActorId, VerifyResponse> response : askPeers(request).entrySet()) {
       try {
         Sums remote = expect(Sums.class, response.getValue());
@@ -148,7 +177,11 @@ public final class Verification {
           replicas.askAll(
               List.of(replicas.self(), peer),
               new VerifyRequest.Digest(
-                  table, part, 2 * options.rangeRows(), VerifyRequest.BUCKETS_MAX));
+                  table,
+                  part,
+                  2 * options.rangeRows(),
+                  VerifyRequest.BUCKETS_MAX,
+                  tombstonesAbove(table)));
       Sums local = expect(Sums.class, both.getFirst());
       Sums remote = expect(Sums.class, both.getLast());
       PackedKey stop = local.stoppedAt() != null ? local.stoppedAt() : remote.stoppedAt();
@@ -187,7 +220,8 @@ public final class Verification {
     List<VerifyResponse> both =
         replicas.askAll(
             List.of(replicas.self(), peer),
-            new VerifyRequest.ListRows(table, range, 3 * options.rangeRows(), buckets));
+            new VerifyRequest.ListRows(
+                table, range, 3 * options.rangeRows(), buckets, tombstonesAbove(table)));
     SortedMap<PackedKey, Long> local = expect(RowHashes.class, both.getFirst()).hashes();
     SortedMap<PackedKey, Long> remote = expect(RowHashes.class, both.getLast()).hashes();
     var keys = new TreeSet<>(local.keySet());

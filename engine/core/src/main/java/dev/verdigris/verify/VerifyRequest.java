@@ -19,6 +19,9 @@ public sealed interface VerifyRequest {
   /// The most rows that a request may name.
   int KEYS_MAX = 256;
 
+  /// As `tombstonesAbove`, it leaves out all tombstones.
+  long NO_TOMBSTONES = Long.MAX_VALUE;
+
   /// Asks for [VerifyResponse.TableList].
   record ListTables() implements VerifyRequest {}
 
@@ -26,13 +29,16 @@ public sealed interface VerifyRequest {
   ///
   /// @param rowsMax the scan ends early after this many clocks, including tombstones
   /// @param buckets the number of sums; the hash of its key assigns a row to one of them
-  record Digest(TableRef table, KeyRange range, int rowsMax, int buckets)
+  /// @param tombstonesAbove tombstones with a greater causal length are hashed like rows
+  record Digest(TableRef table, KeyRange range, int rowsMax, int buckets, long tombstonesAbove)
       implements VerifyRequest {}
 
   /// Asks for the [VerifyResponse.RowHashes] of the rows in some of the buckets of a range.
   ///
   /// @param selected the bucket numbers, each below [#BUCKETS_MAX]
-  record ListRows(TableRef table, KeyRange range, int rowsMax, RangeSet selected)
+  /// @param tombstonesAbove as in [Digest]
+  record ListRows(
+      TableRef table, KeyRange range, int rowsMax, RangeSet selected, long tombstonesAbove)
       implements VerifyRequest {}
 
   /// Asks for [VerifyResponse.Rows].

@@ -29,14 +29,17 @@ public sealed interface VerifyResponse {
   }
 
   /// All tables for which the replica has clocks, including those that its schema lacks.
-  record TableList(List<TableRef> tables) implements VerifyResponse {
+  ///
+  /// @param lengths above every tombstone that the replica may have collected. Null from release 0.7.0,
+  ///     which cannot hash tombstones
+  record TableList(List<TableRef> tables, @Nullable InitialLengths lengths)
+      implements VerifyResponse {
     public TableList {
       tables = List.copyOf(tables);
     }
   }
 
-  /// @param rows the number of rows that were hashed. Tombstones are not, because replicas
-  ///     garbage-collect them at different times
+  /// @param rows the number of rows that were hashed, without tombstones
   /// @param stoppedAt the last key that the sums cover, or null if they cover the whole range
   /// @param sums the sum of the row hashes in each bucket, modulo 2⁶⁴
   record Sums(long rows, @Nullable PackedKey stoppedAt, List<Long> sums) implements VerifyResponse {

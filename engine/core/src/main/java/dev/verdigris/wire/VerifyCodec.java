@@ -56,15 +56,27 @@ public final class VerifyCodec {
     out.u8(REQUEST);
     switch (request) {
       case VerifyRequest.ListTables() -> out.u8(TABLES);
-      case VerifyRequest.Digest(var table, var range, var rowsMax, var buckets) -> {
+      case VerifyRequest.Digest(
+              var table,
+              var range,
+              var rowsMax,
+              var buckets,
+              var tombstonesAbove) -> {
         out.u8(DIGEST);
         writeScan(out, table, range, rowsMax);
         out.count(buckets, VerifyRequest.BUCKETS_MAX, "buckets");
+        writeTombstonesAbove(out, tombstonesAbove);
       }
-      case VerifyRequest.ListRows(var table, var range, var rowsMax, var selected) -> {
+      case VerifyRequest.ListRows(
+              var table,
+              var range,
+              var rowsMax,
+              var selected,
+              var tombstonesAbove) -> {
         out.u8(ROW_HASHES);
         writeScan(out, table, range, rowsMax);
         SyncStateCodec.writeRanges(out, selected);
+        writeTombstonesAbove(out, tombstonesAbove);
       }
       case VerifyRequest.Fetch(var table, var keys, var withPositions) -> {
         out.u8(FETCH);
@@ -105,10 +117,13 @@ public final class VerifyCodec {
             detail.substring(0, Math.min(detail.length(), DETAIL_CHARS_MAX)),
             4 * DETAIL_CHARS_MAX);
       }
-      case VerifyResponse.TableList(var tables) -> {
+      case VerifyResponse.TableList(var tables, var lengths) -> {
         out.u8(TABLES);
         out.count(tables.size(), WireFormat.NAMES_PER_MESSAGE_MAX, "tables");
         tables.forEach(table -> writeTable(out, table));
+        if (lengths != null) {
+          KeyComparisonCodec.writeLengths(out, lengths);
+        }
       }
       case VerifyResponse.Sums(var rows, var stoppedAt, var sums) -> {
         out.u8(DIGEST);
@@ -197,7 +212,8 @@ public final class VerifyCodec {
             table,
             readRange(in, table),
             readPositive(in, VerifyRequest.SCAN_ROWS_MAX, "row limit"),
-            readPositive(in, VerifyRequest.BUCKETS_MAX, "buckets"));
+            readPositive(in, VerifyRequest.BUCKETS_MAX, "buckets"),
+            readTombstonesAbove(in));
       }
       case ROW_HASHES -> {
         TableRef table = readTable(in);
@@ -205,7 +221,8 @@ public final class VerifyCodec {
             table,
             readRange(in, table),
             readPositive(in, VerifyRequest.SCAN_ROWS_MAX, "row limit"),
-            SyncStateCodec.readRanges(in, "buckets"));
+            SyncStateCodec.readRanges(in, "buckets"),
+            readTombstonesAbove(in));
       }
       case FETCH -> {
         TableRef table = readTable(in);
@@ -248,7 +265,8 @@ public final class VerifyCodec {
         for (int left = in.count(WireFormat.NAMES_PER_MESSAGE_MAX, 2, "tables"); left > 0; left--) {
           tables.add(readTable(in));
         }
-        yield new VerifyResponse.TableList(tables);
+        yield new VerifyResponse.TableList(
+            tables, in.remaining() > 0 ? KeyComparisonCodec.readLengths(in) : null);
       }
       case DIGEST -> {
         long rows = in.counter("rows");
@@ -311,6 +329,16 @@ public final class VerifyCodec {
       throws MalformedMessageException {
     int code = in.u8(field);
     return codes.get(code < codes.size() ? code : 0);
+  }
+
+  private static void writeTombstonesAbove(WireWriter out, long causalLength) {
+    if (causalLength != VerifyRequest.NO_TOMBSTONES) {
+      out.counter(causalLength, "causal length");
+    }
+  }
+
+  private static long readTombstonesAbove(WireReader in) throws MalformedMessageException {
+    return in.remaining() > 0 ? in.counter("causal length") : VerifyRequest.NO_TOMBSTONES;
   }
 
   private static void writeScan(WireWriter out, TableRef table, KeyRange range, int rowsMax) {

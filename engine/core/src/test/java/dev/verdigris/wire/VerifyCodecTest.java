@@ -59,9 +59,20 @@ class VerifyCodecTest {
             "list-tables",
             new VerifyRequest.ListTables(),
             "digest",
-            new VerifyRequest.Digest(TABLE, new KeyRange(KEY, null), 32_768, 1),
+            new VerifyRequest.Digest(
+                TABLE, new KeyRange(KEY, null), 32_768, 1, VerifyRequest.NO_TOMBSTONES),
+            "digest-with-tombstones",
+            new VerifyRequest.Digest(TABLE, new KeyRange(KEY, null), 32_768, 1, 3),
             "list-rows",
-            new VerifyRequest.ListRows(TABLE, new KeyRange(null, KEY), 49_152, RangeSet.of(4, 5)),
+            new VerifyRequest.ListRows(
+                TABLE,
+                new KeyRange(null, KEY),
+                49_152,
+                RangeSet.of(4, 5),
+                VerifyRequest.NO_TOMBSTONES),
+            "list-rows-with-tombstones",
+            new VerifyRequest.ListRows(
+                TABLE, new KeyRange(null, KEY), 49_152, RangeSet.of(4, 5), 3),
             "fetch",
             new VerifyRequest.Fetch(TABLE, List.of(KEY), true),
             "repair",
@@ -77,30 +88,38 @@ class VerifyCodecTest {
 
   private static Map<String, VerifyResponse> responses() {
     var versions = new MergedVersions(new TreeMap<>(Map.of(STAMP.site(), RangeSet.of(1, 9))));
-    return new TreeMap<>(
-        Map.of(
-            "accepted",
-            new VerifyResponse.Accepted(),
-            "failed",
-            new VerifyResponse.Failed(VerifyResponse.Cause.REJECTED, "busy"),
-            "table-list",
-            new VerifyResponse.TableList(List.of(TABLE)),
-            "sums",
-            new VerifyResponse.Sums(300, KEY, List.of(-1L)),
-            "row-hashes",
-            new VerifyResponse.RowHashes(new TreeMap<>(Map.of(KEY, 6L))),
-            "rows",
-            new VerifyResponse.Rows(versions, 1, List.of(ROW, RowState.absent(KEY)), List.of(), 0),
-            "rows-with-dropped-column",
-            new VerifyResponse.Rows(versions, 1, List.of(), List.of("b"), 0),
-            "collected",
-            new VerifyResponse.Collected(
-                STAMP.site(), InitialLengths.NONE.with("t", 5), Timestamp.ZERO),
-            "absent",
-            new VerifyResponse.Absent(
-                List.of(new LiveKey(KEY, 3)), versions, List.of(new Epoch(STAMP.site(), 8, 1, 9))),
-            "repaired",
-            new VerifyResponse.Repaired(List.of(VerifyResponse.RepairResult.values()))));
+    var responses =
+        new TreeMap<String, VerifyResponse>(
+            Map.of(
+                "accepted",
+                new VerifyResponse.Accepted(),
+                "failed",
+                new VerifyResponse.Failed(VerifyResponse.Cause.REJECTED, "busy"),
+                "table-list",
+                new VerifyResponse.TableList(List.of(TABLE), null),
+                "sums",
+                new VerifyResponse.Sums(300, KEY, List.of(-1L)),
+                "row-hashes",
+                new VerifyResponse.RowHashes(new TreeMap<>(Map.of(KEY, 6L))),
+                "rows",
+                new VerifyResponse.Rows(
+                    versions, 1, List.of(ROW, RowState.absent(KEY)), List.of(), 0),
+                "rows-with-dropped-column",
+                new VerifyResponse.Rows(versions, 1, List.of(), List.of("b"), 0),
+                "collected",
+                new VerifyResponse.Collected(
+                    STAMP.site(), InitialLengths.NONE.with("t", 5), Timestamp.ZERO),
+                "absent",
+                new VerifyResponse.Absent(
+                    List.of(new LiveKey(KEY, 3)),
+                    versions,
+                    List.of(new Epoch(STAMP.site(), 8, 1, 9))),
+                "repaired",
+                new VerifyResponse.Repaired(List.of(VerifyResponse.RepairResult.values()))));
+    responses.put(
+        "table-list-with-lengths",
+        new VerifyResponse.TableList(List.of(TABLE), InitialLengths.NONE.with("t", 5)));
+    return responses;
   }
 
   @Test

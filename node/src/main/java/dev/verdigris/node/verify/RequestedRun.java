@@ -89,7 +89,8 @@ final class RequestedRun extends FindingRecorder {
   private void compareGroup(
       Verification verification, @Nullable List<TableRef> selected, NetworkReplicas replicas)
       throws InterruptedException {
-    tables = selected != null ? selected : verification.listTables();
+    List<TableRef> all = verification.listTables();
+    tables = selected != null ? selected : all;
     rows = 0;
     if (unequal == null && !tables.isEmpty()) {
       unequal = VersionBarrier.await(replicas, tables.getFirst());

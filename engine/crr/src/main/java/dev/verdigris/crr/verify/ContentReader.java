@@ -59,7 +59,8 @@ public final class ContentReader {
         switch (request) {
           case VerifyRequest.ListTables() ->
               new VerifyResponse.TableList(
-                  tables.all().stream().map(ContentReader::refOf).toList());
+                  tables.all().stream().map(ContentReader::refOf).toList(),
+                  new GcMarks(sql).knownLengths());
           case VerifyRequest.Digest digest -> digest(digest);
           case VerifyRequest.ListRows list -> listRows(list);
           case VerifyRequest.Fetch fetch -> fetch(fetch);
@@ -121,9 +122,10 @@ public final class ContentReader {
             request.table(),
             request.range(),
             request.rowsMax(),
-            (keyHash, rowHash, _) -> {
+            request.tombstonesAbove(),
+            (keyHash, rowHash, isTombstone, _) -> {
               sums[RowHash.bucket(keyHash, sums.length)] += rowHash;
-              rows[0]++;
+              rows[0] += isTombstone ? 0 : 1;
             });
     return new VerifyResponse.Sums(rows[0], stoppedAt, Arrays.stream(sums).boxed().toList());
   }
@@ -134,7 +136,8 @@ public final class ContentReader {
         request.table(),
         request.range(),
         request.rowsMax(),
-        (keyHash, rowHash, key) -> {
+        request.tombstonesAbove(),
+        (keyHash, rowHash, _, key) -> {
           if (request.selected().contains(RowHash.bucket(keyHash, VerifyRequest.BUCKETS_MAX))) {
             hashes.put(key.get(), rowHash);
           }
@@ -143,9 +146,15 @@ public final class ContentReader {
   }
 
   private @Nullable PackedKey scan(
-      TableRef ref, KeyRange range, int rowsMax, RangeScanner.Visitor visitor) {
+      TableRef ref,
+      KeyRange range,
+      int rowsMax,
+      long tombstonesAbove,
+      RangeScanner.Visitor visitor) {
     ReplicatedTable table = tables.findByIdentity(ref.name(), ref.keyColumns());
-    return table == null ? null : new RangeScanner(sql, table).scan(range, rowsMax, visitor);
+    return table == null
+        ? null
+        : new RangeScanner(sql, table, tombstonesAbove).scan(range, rowsMax, visitor);
   }
 
   private VerifyResponse fetch(VerifyRequest.Fetch request) {

@@ -25,16 +25,19 @@ final class RangeScanner {
   private final StoredClock stored;
   private final long[] columnNames;
   private final SqlValue[] key;
+  private final long tombstonesAbove;
   private long bytes;
 
-  /// Receives a row that is live or damaged.
+  /// Receives a row that is live or damaged, or a tombstone.
   @FunctionalInterface
   interface Visitor {
     /// @param key valid only during the call
-    void visit(long keyHash, long rowHash, Supplier<PackedKey> key);
+    void visit(long keyHash, long rowHash, boolean isTombstone, Supplier<PackedKey> key);
   }
 
-  RangeScanner(EngineSql sql, ReplicatedTable table) {
+  /// @param tombstonesAbove the tombstones up to this causal length are skipped
+  RangeScanner(EngineSql sql, ReplicatedTable table, long tombstonesAbove) {
+    this.tombstonesAbove = tombstonesAbove;
     this.sql = sql;
     this.table = table;
     stored = new StoredClock(new ShownValues(sql, table));
@@ -67,10 +70,18 @@ final class RangeScanner {
         rowsWithClock += stored.hasRow() ? 1 : 0;
         if (stored.isDamaged()) {
           visitor.visit(
-              keyHash, RowHash.ofRow(keyHash, stored.causalLength(), RowHash.DAMAGED), packed);
+              keyHash,
+              RowHash.ofRow(keyHash, stored.causalLength(), RowHash.DAMAGED),
+              false,
+              packed);
         } else if (stored.isAlive()) {
           visitor.visit(
-              keyHash, RowHash.ofRow(keyHash, stored.causalLength(), hashCells(rows)), packed);
+              keyHash,
+              RowHash.ofRow(keyHash, stored.causalLength(), hashCells(rows)),
+              false,
+              packed);
+        } else if (stored.causalLength() > tombstonesAbove) {
+          visitor.visit(keyHash, RowHash.ofRow(keyHash, stored.causalLength(), 0), true, packed);
         }
       }
     } finally {
@@ -135,6 +146,7 @@ final class RangeScanner {
         visitor.visit(
             keyHash,
             RowHash.ofRow(keyHash, 0, RowHash.DAMAGED),
+            false,
             () -> PackedKey.pack(Arrays.asList(key)));
       }
     } finally {

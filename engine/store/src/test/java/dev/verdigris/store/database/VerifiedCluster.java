@@ -41,6 +41,9 @@ final class VerifiedCluster implements AutoCloseable {
   final List<Replica> replicas = new ArrayList<>();
   final Set<Integer> down = new HashSet<>();
 
+  /// The nodes that respond as release 0.7.0 does.
+  final Set<Integer> withoutTombstoneHashes = new HashSet<>();
+
   /// Runs before each request.
   Consumer<VerifyRequest> beforeRequest = _ -> {};
 
@@ -185,6 +188,11 @@ final class VerifiedCluster implements AutoCloseable {
       beforeRequest.accept(request);
       if (down.contains((int) node.low())) {
         return new VerifyResponse.Failed(VerifyResponse.Cause.UNREACHABLE, "down");
+      }
+      if (request instanceof VerifyRequest.ListTables
+          && withoutTombstoneHashes.contains((int) node.low())) {
+        var list = (VerifyResponse.TableList) get((int) node.low()).verify(request, _ -> {});
+        return new VerifyResponse.TableList(list.tables(), null);
       }
       try {
         VerifyRequest received = known(VerifyCodec.decodeRequest(VerifyCodec.encode(request)));

@@ -12,6 +12,8 @@ import dev.verdigris.store.ReplicaConfig;
 import dev.verdigris.time.HybridClock;
 import dev.verdigris.verify.VerifyRequest;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -232,6 +234,69 @@ class VerifyAndRepairTest {
       cluster.sync(2, 0);
       cluster.claimLatest(1, 2); // as node 2 would serve the version after the next write
       cluster.write(2, "UPDATE t SET a = 'second' WHERE id = 7");
+      assertThat(cluster.verify(0, 1, ALL)).isEmpty();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false", "true"})
+  void lostTombstoneIsRestoredSoThatTheNextInsertSurvives(boolean hasCollected) throws Exception {
+    try (VerifiedCluster cluster = filled(2)) {
+      if (hasCollected) {
+        cluster.writeEverywhere(0, "DELETE FROM t WHERE id = 2");
+        collectTombstones(cluster.get(0));
+      }
+      cluster.writeEverywhere(0, "REPLACE INTO t VALUES (7, 'second', 0)");
+      cluster.writeEverywhere(0, "DELETE FROM t WHERE id = 7");
+      cluster.damage(1, "DELETE FROM t__vg_clock WHERE id = 7");
+
+      assertThat(cluster.verify(1, 0, LOCAL)).containsExactly("1 (7) MISSED_WRITE REPAIRED");
+
+      cluster.writeEverywhere(1, "INSERT INTO t VALUES (7, 'again', 0)");
+      assertThat(cluster.read(0, VALUE)).containsExactly("again");
+      assertThat(cluster.verify(0, 1, NONE)).isEmpty();
+    }
+  }
+
+  @Test
+  void tombstonesAreNotHashedForAPeerThatCannotHashThem() throws Exception {
+    try (VerifiedCluster cluster = filled(2)) {
+      cluster.withoutTombstoneHashes.add(1);
+      var thresholds = new HashSet<Long>();
+      cluster.beforeRequest =
+          request -> {
+            if (request instanceof VerifyRequest.Digest digest) {
+              thresholds.add(digest.tombstonesAbove());
+            }
+          };
+      cluster.verify(0, 1, NONE);
+      assertThat(thresholds).containsExactly(VerifyRequest.NO_TOMBSTONES);
+    }
+  }
+
+  @Test
+  void tombstonesCollectedDuringAPassAreNotJudgedWithWitnesses() throws Exception {
+    try (VerifiedCluster cluster = filled(3)) {
+      cluster.writeEverywhere(0, "DELETE FROM t WHERE id BETWEEN 2 AND 18");
+      var judged = new ArrayList<VerifyRequest>();
+      cluster.beforeRequest =
+          request -> {
+            if (request instanceof VerifyRequest.Digest) {
+              collectTombstones(cluster.get(1));
+            } else if (request instanceof VerifyRequest.Fetch fetch && fetch.withPositions()) {
+              judged.add(request);
+            }
+          };
+      assertThat(cluster.verify(0, 1, ALL)).isEmpty();
+      assertThat(judged).isEmpty();
+    }
+  }
+
+  @Test
+  void deletionInFlightOfARowThatThePeerNeverHadIsNoDifference() throws Exception {
+    try (VerifiedCluster cluster = filled(2)) {
+      cluster.write(0, "INSERT INTO t VALUES (99, 'x', 0)");
+      cluster.write(0, "DELETE FROM t WHERE id = 99");
       assertThat(cluster.verify(0, 1, ALL)).isEmpty();
     }
   }
