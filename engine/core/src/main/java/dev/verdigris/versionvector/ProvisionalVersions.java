@@ -10,7 +10,6 @@ import dev.verdigris.time.Moment;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -219,7 +218,8 @@ public final class ProvisionalVersions {
   public void onWholePeerState(ActorId peer, SortedMap<ActorId, ActorVersions> state, Moment now) {
     if (holders.onWholeState(peer, now)) {
       // This frees space. While there are holders, the versions of others need not be listed.
-      awaited = missing(awaited).plus(Dependencies.of(Map.of(self, awaited.get(self))));
+      Dependencies own = Dependencies.of(Collections.singletonMap(self, awaited.get(self)));
+      awaited = missing(awaited).plus(own);
       add(missingFrom(state), peer);
     }
     if (holders.isAnySilentFor(unavailableAfter, now)) {
