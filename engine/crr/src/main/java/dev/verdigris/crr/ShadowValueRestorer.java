@@ -9,6 +9,7 @@ import dev.verdigris.crr.tables.ClockRow;
 import dev.verdigris.crr.tables.DatabaseFormat;
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.HiddenRows;
+import dev.verdigris.crr.tables.KeyBinder;
 import dev.verdigris.crr.tables.Keys;
 import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.ReplicatedTable;
@@ -121,6 +122,13 @@ final class ShadowValueRestorer {
                     isInput ? Conflict.Kind.EXPRESSION : Conflict.Kind.UNIQUE,
                     table.name(),
                     "key"));
+    // A row whose conflict is in another column has no placeholder in this one.
+    for (Conflict conflict : conflicts.ofTable(Conflict.Kind.UNIQUE, table.name())) {
+      PackedKey key = conflict.row().key();
+      KeyBinder.bind(sql.get(new AlterationSql(table).dropShownOriginal(column, next, holder)), key)
+          .bindBlob(table.keys().size() + 1, key.bytes())
+          .run();
+    }
   }
 
   /// Copies the rows that a rebuilt table lacks because they need placeholders in it. Their

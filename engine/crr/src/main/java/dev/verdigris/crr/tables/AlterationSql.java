@@ -123,6 +123,21 @@ public final class AlterationSql {
         + HiddenRows.isMarkedSql(table, "__vg_attic.key");
   }
 
+  /// Like [#dropOriginals], for one row and only if `holder` shows the value. The parameters are the key's
+  /// values, followed by the packed key.
+  public String dropShownOriginal(int column, Storage next, String holder) {
+    return dropOriginals(column, next)
+        + " AND key = ?"
+        + (table.keys().size() + 1)
+        + " AND quote(value) = (SELECT quote("
+        + quoted(table.columns().get(column))
+        + ") FROM "
+        + quoted(holder)
+        + " WHERE "
+        + tableSql.keyIsBound()
+        + ")";
+  }
+
   /// Copies the live rows into a table with the same key.
   ///
   /// @param targetColumns the columns of the target table

@@ -477,7 +477,8 @@ class TableRebuildTest {
   }
 
   static LongStream seeds() {
-    return LongStream.rangeClosed(1, 20);
+    // In the last, a unique column appears while a row has a conflict in another one.
+    return LongStream.concat(LongStream.rangeClosed(1, 20), LongStream.of(279_888_679));
   }
 
   @Tag("long")
