@@ -1,4 +1,4 @@
-"""A case of testing/upgrade/run. pytest collects this file only if it is given its name."""
+"""Cases of testing/upgrade/run. pytest collects this file only if it is given its name."""
 
 import json
 from collections.abc import Callable
@@ -130,3 +130,21 @@ def test_downgrade_after_days_loses_nothing(cluster: Cluster) -> None:
         for host in hosts:
             await_equal(partial(names, host, "/v1/catalog/services"), [*expected, SERVICE])
             await_equal(partial(names, host, "/v1/kv/?keys"), expected)
+
+
+def test_mixed_releases_find_equal_rows_despite_tombstones(cluster: Cluster) -> None:
+    """Only the current release hashes tombstones."""
+    hosts = cluster.create("a", "b", "c", launcher=launchers.previous())
+    hosts[0].execute("INSERT INTO items (id) VALUES (1), (2)")
+    hosts[0].execute("DELETE FROM items WHERE id = 1")
+    for host in hosts[1:]:
+        host.stop()
+        host.launcher = launchers.current()
+        cluster.start(host)
+    cluster.await_column(IDS, [2])
+
+    def compare(host: Host) -> int:
+        return host.try_run("cluster", "verify").returncode
+
+    for host in hosts:
+        await_equal(partial(compare, host), 0)
