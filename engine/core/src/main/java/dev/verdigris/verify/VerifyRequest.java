@@ -19,7 +19,7 @@ public sealed interface VerifyRequest {
   /// The most rows that a request may name.
   int KEYS_MAX = 256;
 
-  /// As `tombstonesAbove`, it leaves out all tombstones.
+  /// The value of [Digest#tombstonesAbove] that leaves out all tombstones.
   long NO_TOMBSTONES = Long.MAX_VALUE;
 
   /// Asks for [VerifyResponse.TableList].

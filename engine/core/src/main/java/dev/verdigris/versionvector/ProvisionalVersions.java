@@ -99,8 +99,8 @@ public final class ProvisionalVersions {
     return !contested.isEmpty() && holders.contains(peer);
   }
 
-  /// Returns whether any version from `first` to `last` is provisional. A local one is so only if it is listed,
-  /// which a restore does when it copies the version into a backup.
+  /// Returns whether any version from `first` to `last` is provisional. Holders do not affect local versions:
+  /// those are provisional only if they are listed, as after a restore.
   public boolean intersects(ActorId actor, long first, long last) {
     return dependsOnAwaited(actor, first, last)
         || includes(stranded.versions(), actor, first, last);
