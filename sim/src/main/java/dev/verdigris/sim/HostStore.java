@@ -116,6 +116,9 @@ interface HostStore extends AutoCloseable {
     return GcHorizon.EMPTY;
   }
 
+  /// Removes the discarded writes that have exceeded their retention at this Unix time.
+  default void expireDiscardedWrites(long now) {}
+
   default LocalRows localRows() {
     throw new UnsupportedOperationException("this store has no rows");
   }

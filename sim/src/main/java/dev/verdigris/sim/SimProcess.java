@@ -377,6 +377,7 @@ final class SimProcess {
   }
 
   private void collect(long now, Duration retention) {
+    host.store.expireDiscardedWrites(now);
     if (now > 0 && retention.isPositive()) {
       write(
           0,

@@ -41,6 +41,8 @@ class SqliteStore implements HostStore {
   /// In-memory databases do not use the page cache, so the minimum is enough.
   private static final int CACHE_KIB = 64;
 
+  private static final long EXPIRY_INTERVAL_SECONDS = Duration.ofHours(1).toSeconds();
+
   /// The placeholder actor ID in templates. Its bytes occur only where the host's actor ID belongs.
   private static final ActorId PLACEHOLDER_ACTOR =
       new ActorId(0x5eed_7e3a_91c4_0b2dL, 0x8f1d_63a9_4c5e_72b7L);
@@ -56,6 +58,7 @@ class SqliteStore implements HostStore {
 
   private long collectionStep;
   private long collectedBefore;
+  private long lastExpiry;
   private boolean hasParked;
   private @Nullable Replica replica;
 
@@ -299,6 +302,14 @@ class SqliteStore implements HostStore {
       replica().pruneLog();
     }
     return replica().loadGcState().horizon();
+  }
+
+  @Override
+  public void expireDiscardedWrites(long now) {
+    if (Math.abs(now - lastExpiry) >= EXPIRY_INTERVAL_SECONDS) {
+      lastExpiry = now;
+      replica().expireDiscardedWrites(now);
+    }
   }
 
   void reap(Reaper.Rules rules) {

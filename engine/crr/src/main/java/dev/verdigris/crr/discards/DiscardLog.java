@@ -76,7 +76,7 @@ public final class DiscardLog {
     sql.connection().exec(CREATE);
   }
 
-  /// Sets the clock that determines the age of entries.
+  /// Sets the clock that dates the entries.
   public void begin(HybridClock hybridClock) {
     clock = hybridClock;
   }
@@ -144,12 +144,26 @@ public final class DiscardLog {
     return Objects.requireNonNull(clock).wallTime();
   }
 
-  /// Makes the current transaction apply the limits, even if it adds nothing.
-  public void expire() {
-    idBefore = idBefore < 0 ? lastId() : idBefore;
+  /// Removes the entries that are older than the retention. The age counts from the latest of an entry's
+  /// times, because the local clock may have been behind when it was recorded.
+  ///
+  /// @param nowEpochSecond a time that no single wrong clock can advance
+  /// @return the rows that were removed
+  public List<RowKey> expire(long nowEpochSecond) {
+    // The first entry that was recorded within the retention ends the search.
+    String delete =
+        """
+        DELETE FROM %1$s
+        WHERE id < ifnull((SELECT id FROM %1$s WHERE recorded_at >= %2$s ORDER BY id LIMIT 1), ?2)
+          AND max(written_at, winner_written_at) < %2$s
+        RETURNING id
+        """
+            .formatted(NAME, TIME.formatted(1));
+    long oldestMillis = Duration.ofSeconds(nowEpochSecond).minus(RETENTION).toMillis();
+    return sql.query(delete, oldestMillis, Long.MAX_VALUE).map(DiscardLog::keyOf);
   }
 
-  /// Applies the limits if the transaction has added rows. Call it before each commit.
+  /// Applies the size limit if the transaction has added rows. Call it before each commit.
   ///
   /// @return the rows that were added or removed
   public List<RowKey> finish() {
@@ -158,17 +172,7 @@ public final class DiscardLog {
     }
     long before = idBefore;
     idBefore = -1;
-    // The oldest row that is young enough ends the search.
-    Statement young =
-        sql.get(
-            "SELECT id FROM %s WHERE recorded_at >= %s ORDER BY id LIMIT 1"
-                .formatted(NAME, TIME.formatted(1)));
-    long firstKept =
-        young.bindLong(1, nowMillis() - RETENTION.toMillis()).step()
-            ? young.columnLong(0)
-            : Long.MAX_VALUE;
-    young.reset();
-    firstKept = Math.max(firstKept, lastId() - BYTES_MAX + 1);
+    long firstKept = lastId() - BYTES_MAX + 1;
     var changed = new ArrayList<RowKey>();
     addIds(changed, 0, Math.min(before, firstKept - 1));
     sql.get("DELETE FROM " + NAME + " WHERE id < ?1").bindLong(1, firstKept).run();

@@ -279,6 +279,11 @@ public final class Replica implements AutoCloseable {
     core.storage().pruneWholeLog();
   }
 
+  /// See [ReplicaCore#expireDiscardedWrites].
+  public void expireDiscardedWrites(long nowEpochSecond) {
+    core.expireDiscardedWrites(nowEpochSecond);
+  }
+
   /// Returns this database as a comparison of keys uses it.
   ///
   /// @param onCommitted receives the side effects of each removal of rows

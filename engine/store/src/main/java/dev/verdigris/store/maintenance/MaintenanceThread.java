@@ -128,7 +128,7 @@ public final class MaintenanceThread implements AutoCloseable {
     if (System.nanoTime() - lastExpiryNanos >= EXPIRY_INTERVAL_NANOS) {
       lastExpiryNanos = System.nanoTime();
       writer.call(replica -> {
-        replica.expireDiscardedWrites();
+        replica.expireDiscardedWrites(tombstoneGc.collectionTime());
         return true;
       });
     }

@@ -82,6 +82,11 @@ public final class TombstoneGcTask implements AutoCloseable {
     collectionTime = epochSecond;
   }
 
+  /// Returns the Unix time against which ages are measured, or 0 while nothing may be collected.
+  long collectionTime() {
+    return collectionTime;
+  }
+
   /// Replaces the configuration, effective from the next step. May be called from any thread.
   public void setConfig(ReaperConfig newConfig) {
     latestConfig = newConfig;

@@ -1,6 +1,7 @@
 package dev.verdigris.store.replica;
 
 import dev.verdigris.crr.Engine;
+import dev.verdigris.crr.tables.RowKey;
 import dev.verdigris.crr.verify.DivergenceTable;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.protocol.PersistedMember;
@@ -109,8 +110,15 @@ public final class ReplicaCore implements AutoCloseable {
   }
 
   /// Removes the discarded writes that have exceeded their retention.
-  public void expireDiscardedWrites() {
-    transactions.inTransaction(engine.discardLog()::expire);
+  ///
+  /// @param nowEpochSecond the time against which the ages of tombstones are measured too
+  public void expireDiscardedWrites(long nowEpochSecond) {
+    transactions.inTransaction(() -> {
+      List<RowKey> expired = engine.discardLog().expire(nowEpochSecond);
+      if (!expired.isEmpty()) {
+        transactions.recordLocalRows(expired);
+      }
+    });
   }
 
   /// Replaces the stored list of cluster members.

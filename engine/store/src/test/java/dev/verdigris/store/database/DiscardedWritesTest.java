@@ -12,8 +12,10 @@ import dev.verdigris.store.ReplicaConfig;
 import dev.verdigris.store.database.ReorderedCluster.Transaction;
 import dev.verdigris.time.HybridClock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -24,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests which writes are recorded as discarded.
 class DiscardedWritesTest {
+  private static final Instant START = Instant.ofEpochSecond(1_798_761_600);
   private static final String LISTED =
       "SELECT cause, table_name, key, column_name, value, winner_value FROM"
           + " verdigris_discarded_writes ORDER BY 2, 3, 4, 5";
@@ -256,13 +259,38 @@ class DiscardedWritesTest {
   void entriesExpire() {
     cluster.run(a, "UPDATE t SET v = 'a'");
     deliver(cluster.run(b, "DELETE FROM t"), a);
-    for (int days : List.of(29, 31)) {
-      long now = 1_798_761_600_000_000_000L + Duration.ofDays(days).toNanos();
-      try (Replica later =
-          Replica.open(ReplicaConfig.image(a.image()), new HybridClock(() -> now))) {
-        later.core().expireDiscardedWrites();
-        assertThat(text(later, LISTED).isEmpty()).isEqualTo(days > 30);
-      }
+
+    a.expireDiscardedWrites(START.plus(Duration.ofDays(29)).getEpochSecond());
+    assertThat(text(a, LISTED)).isNotEmpty();
+    a.expireDiscardedWrites(START.plus(Duration.ofDays(31)).getEpochSecond());
+    assertThat(text(a, LISTED)).isEmpty();
+  }
+
+  private Replica restartWithClockError(Replica replica, Duration error) {
+    long nanos = TimeUnit.SECONDS.toNanos(START.plus(error).getEpochSecond());
+    return Replica.open(ReplicaConfig.image(replica.image()), new HybridClock(() -> nanos));
+  }
+
+  @Test
+  void entryRecordedWhileTheClockWasBehindSurvivesItsCorrection() {
+    cluster.run(a, "UPDATE t SET v = 'a'");
+    try (Replica behind = restartWithClockError(a, Duration.ofDays(-60))) {
+      behind.apply(cluster.run(b, "DELETE FROM t").changesets());
+
+      behind.expireDiscardedWrites(START.getEpochSecond());
+
+      assertThat(text(behind, LISTED)).isEqualTo("delete,t,1,v,a,null");
+    }
+  }
+
+  @Test
+  void entryRecordedWhileTheClockIsAheadRemovesNoOther() {
+    cluster.run(a, "UPDATE t SET v = 'a'", "UPDATE login SET name = 'a'");
+    deliver(cluster.run(b, "DELETE FROM t"), a);
+    try (Replica ahead = restartWithClockError(a, Duration.ofDays(60))) {
+      ahead.apply(cluster.run(b, "DELETE FROM login").changesets());
+
+      assertThat(text(ahead, LISTED)).isEqualTo("delete,login,9,name,a,null delete,t,1,v,a,null");
     }
   }
 }
