@@ -147,6 +147,28 @@ public final class DiscardDetector {
     }
   }
 
+  /// Lists the rows that the winning version takes out of a table although this node may have collected their
+  /// tombstones. Like those of [#beforeDrop] and [#beforeMove], they return in the table's successor.
+  ///
+  /// @param deletions the changes with which the version empties the table, before they are merged
+  public void listCollectedRows(ReplicatedTable table, List<Change> deletions) {
+    String name = visibleName(table.name(), table.identity());
+    for (Change deletion : deletions) {
+      // The row's causal length is one less, and a row that was inserted after the collection has a
+      // greater one.
+      if (deletion.causalLength() < table.initialCausalLength()
+          && ClockRow.find(sql, table, deletion.key()) == null
+          && !Names.isInternal(name)) {
+        log.add(
+            Cause.REVIVED,
+            new RowKey(name, deletion.key()),
+            null,
+            new DiscardLog.Side(SqlValue.NULL, site, version, time),
+            DiscardLog.Side.UNKNOWN);
+      }
+    }
+  }
+
   /// Examines all rows of a table when the winning version drops it or one of its columns.
   ///
   /// @param dropped the column, or -1 for the whole table

@@ -135,6 +135,9 @@ public final class Merger {
           discards.beforeMove(source, table, changes.subList(from, until));
         }
       }
+      if (discards != null && drops.mayCopyRowsOf(table)) {
+        discards.listCollectedRows(table, changes.subList(from, until));
+      }
       if (table.isPresent() && drops.contains(table)) {
         if (discards != null && !drops.isRepeated(table)) {
           discards.beforeDrop(table, changes.subList(from, until));

@@ -81,6 +81,12 @@ public final class TableDrops {
     return droppedEarlier.contains(table.identity()) || moves.containsKey(table.identity());
   }
 
+  /// Returns whether the rows that the version deletes from a table may continue in another one, and not
+  /// just in the one that an earlier version has filled.
+  boolean mayCopyRowsOf(ReplicatedTable table) {
+    return moves.containsKey(table.identity()) || contains(table) && !isRepeated(table);
+  }
+
   boolean contains(ReplicatedTable table) {
     return moves.containsKey(table.identity())
         || !schemaRows.isEmpty()

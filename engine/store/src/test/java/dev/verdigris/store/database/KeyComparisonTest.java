@@ -78,7 +78,7 @@ class KeyComparisonTest {
     write(peer, "DELETE FROM t WHERE id = 1");
     Replica third = open(ReplicaConfig.memory(new ActorId(0, 3)), TABLE);
     Peers.sendMissing(peer, third);
-    collect(peer);
+    Replicas.collectTombstones(peer);
     Peers.compareKeys(stale, peer);
     Peers.sendMissing(peer, stale);
 
@@ -132,7 +132,7 @@ class KeyComparisonTest {
     write(peer, "DELETE FROM t WHERE id = 1");
     Replica withoutTable = open(ReplicaConfig.memory(new ActorId(0, 3)));
     Peers.sendMissing(peer, withoutTable);
-    collect(withoutTable);
+    Replicas.collectTombstones(withoutTable);
     Peers.compareKeys(stale, withoutTable);
     assertThat(query(stale, IDS)).containsExactly("2");
   }
@@ -225,7 +225,7 @@ class KeyComparisonTest {
     Replica keeper = open(ReplicaConfig.memory(new ActorId(0, 3)), TABLE);
     write(peer, "DELETE FROM t");
     Peers.sendMissing(peer, keeper);
-    collect(peer);
+    Replicas.collectTombstones(peer);
     reunite();
     write(stale, "INSERT INTO t(id) VALUES (1)");
     Peers.sendMissing(stale, keeper);
@@ -267,7 +267,7 @@ class KeyComparisonTest {
     Peers.compareKeys(stale, peer);
 
     write(stale, "DELETE FROM t");
-    collect(stale);
+    Replicas.collectTombstones(stale);
 
     assertThat(stale.tables().initialLengths()).isEqualTo(peer.tables().initialLengths());
   }
@@ -332,13 +332,7 @@ class KeyComparisonTest {
 
   private void deleteAndCollect(String condition) {
     write(peer, "DELETE FROM t WHERE " + condition);
-    collect(peer);
-  }
-
-  private static void collect(Replica replica) {
-    Reaper.Rules all = _ -> new Reaper.Rule(Long.MAX_VALUE, null);
-    assertThat(replica.reap(all)).as("the first scan only stores the marks").isZero();
-    assertThat(replica.reap(all)).isPositive();
+    Replicas.collectTombstones(peer);
   }
 
   private void reunite() {

@@ -297,6 +297,67 @@ class ReplayedMigrationTest {
     assertOnAll(ROWS, "1,deleted 2,stays");
   }
 
+  /// Lets `a` delete a row and collect its tombstone, and returns a node that still has the row.
+  private Replica openStaleNode() {
+    run(a, "INSERT INTO t VALUES (1, 'deleted'), (2, 'stays')");
+    Replica stale = group.open();
+    Peers.sendMissing(a, stale);
+    run(a, "DELETE FROM t WHERE id = 1");
+    Replicas.collectTombstones(a);
+    return stale;
+  }
+
+  @Test
+  void rowThatAStaleNodeMovesIsListedAlthoughItsTombstoneWasCollected() {
+    split();
+    Replica stale = openStaleNode();
+
+    Peers.sendMissing(b, stale);
+    Peers.sendMissing(stale, a);
+
+    assertThat(text(a, ROWS)).isEqualTo("1,deleted 2,stays");
+    assertThat(text(a, REVIVED)).isEqualTo("t,1");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void rowThatAStaleNodeCopiesIsListedAlthoughItsTombstoneWasCollected(RebuildOrder order) {
+    run(a, CREATE);
+    Replica stale = openStaleNode();
+
+    a.apply(migrate(stale, MigrationUnit.STATEMENT, List.of(order.rebuild(COLUMNS))));
+
+    assertThat(text(a, ROWS)).isEqualTo("1,deleted 2,stays");
+    assertThat(text(a, REVIVED)).isEqualTo("t,1");
+  }
+
+  @Test
+  void newNodeListsNoMovedRowAsRevivedAfterACollection() {
+    split();
+    openStaleNode();
+    Peers.sendMissing(b, a);
+    Replica joining = group.open();
+
+    Peers.compareKeys(joining, a);
+    Peers.sendMissing(a, joining);
+
+    assertThat(text(joining, ROWS)).isEqualTo("2,stays");
+    assertThat(text(joining, REVIVED)).isEmpty();
+  }
+
+  @Test
+  void anotherNodeCompletesAReplayThatHasStoppedAfterTheDrop() {
+    migrate(a, MigrationUnit.MIGRATION, createAndRebuild(RebuildOrder.RENAME_LAST));
+    run(a, "INSERT INTO t VALUES (1, 'a')");
+    List<String> steps = RebuildOrder.RENAME_LAST.rebuild(COLUMNS);
+    migrate(b, MigrationUnit.STATEMENT, List.of(List.of(CREATE), steps.subList(0, 3)));
+    assertOnAll(TABLES, "new_t");
+
+    run(a, steps.getLast());
+
+    assertOnAll(ROWS, "1,a");
+  }
+
   @Test
   void concurrentMovesListNoRowAsRevived() {
     split();

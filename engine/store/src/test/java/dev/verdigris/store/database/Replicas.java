@@ -3,6 +3,7 @@ package dev.verdigris.store.database;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.crr.check.Checker;
+import dev.verdigris.crr.reap.Reaper;
 import dev.verdigris.crr.types.CheckProgress;
 import java.util.List;
 
@@ -25,5 +26,12 @@ final class Replicas {
       assertThat(Checker.check(replica.connection(), CheckProgress.NONE).findings()).isEmpty();
       replica.close();
     }
+  }
+
+  /// Collects all tombstones, of which there must be at least one.
+  static void collectTombstones(Replica replica) {
+    Reaper.Rules all = _ -> new Reaper.Rule(Long.MAX_VALUE, null);
+    assertThat(replica.reap(all)).as("the first scan only stores the marks").isZero();
+    assertThat(replica.reap(all)).isPositive();
   }
 }
