@@ -1,6 +1,7 @@
 package dev.verdigris.sim;
 
 import dev.verdigris.model.ActorId;
+import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Position;
 import dev.verdigris.position.ClientWaits;
 import dev.verdigris.protocol.WaitGoal;
@@ -123,6 +124,15 @@ public final class Endpoint {
   /// Returns the KV keys whose last value the node keeps for `kv recover`.
   public Set<String> deletedKeys() {
     return replica().deletedValues().keySet();
+  }
+
+  /// Returns whether the node has stored the transaction with a token's version number.
+  public boolean hasStored(Position token) {
+    return replica()
+        .versionVector()
+        .getOrDefault(token.actor(), ActorVersions.EMPTY)
+        .completeVersions()
+        .contains(token.version());
   }
 
   /// Returns whether the node has stored transactions that it cannot show, as `doctor` reports.

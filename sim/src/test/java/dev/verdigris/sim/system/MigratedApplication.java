@@ -45,6 +45,9 @@ final class MigratedApplication {
     }
   }
 
+  /// Two transactions of a rebuild, between which no table has the name.
+  private record Vacancy(Write begin, Write end) {}
+
   private final Clients clients;
   private final List<Migration> history;
   private final List<Batching> batchings;
@@ -64,8 +67,13 @@ final class MigratedApplication {
   /// The writes whose nodes have become new actors before the next settlement.
   private final Set<Write> ofReplacedDatabases = new HashSet<>();
 
+  private final List<Vacancy> vacancies = new ArrayList<>();
+
   private final int pastMigrations;
   private int released;
+
+  /// Whether the table has been missing since the [end of a rebuild was lost][#hasLostEndOfRebuild].
+  private boolean isLeftDropped;
 
   /// The last rebuild that may discard concurrent writes to the older table: one whose response had a notice, or
   /// whose statements were separate transactions.
@@ -131,6 +139,7 @@ final class MigratedApplication {
     boolean mayDiscard = isSplit;
     boolean succeeded = true;
     boolean hasCopied = false;
+    boolean hasTable = true;
     for (List<String> transaction :
         isSplit ? statements.stream().map(List::of).toList() : List.of(statements)) {
       Clients.Result result =
@@ -139,6 +148,15 @@ final class MigratedApplication {
       succeeded = result.response().error() == null;
       if (!succeeded) {
         break; // For example, a part of another host's run has arrived.
+      }
+      boolean hadTable = hasTable;
+      hasTable = !node.texts(migrations.getLast().result().describingQuery()).isEmpty();
+      if (migrations.getLast().isRebuild()
+          && hasTable
+          && !hadTable
+          && last != null
+          && result.write() != null) {
+        vacancies.add(new Vacancy(last, result.write()));
       }
       last = result.write() == null ? last : result.write();
       hasCopied |= transaction.stream().anyMatch(each -> each.contains(" SELECT "));
@@ -231,6 +249,12 @@ final class MigratedApplication {
     }
     int version = runs.keySet().stream().mapToInt(each -> each).max().orElseThrow();
     TableVersion table = tableOf(version);
+    isLeftDropped =
+        node.texts(table.describingQuery()).isEmpty()
+            && (isLeftDropped || hasLostEndOfRebuild(node));
+    if (isLeftDropped) {
+      return;
+    }
     if (!hasTableOf(version, node)) {
       throw new Violation(
           Violation.Rule.TABLES_SURVIVE,
@@ -252,6 +276,18 @@ final class MigratedApplication {
     if (contradiction.isPresent()) {
       throw new Violation(Violation.Rule.TABLES_SURVIVE, "on " + node + ", " + contradiction.get());
     }
+  }
+
+  /// Returns whether a disk has taken along the statement that gives a rebuilt table its name back, while the one
+  /// that has taken the name away remains. The statements that are left of that client then leave no table.
+  private boolean hasLostEndOfRebuild(Endpoint node) {
+    return vacancies.stream()
+        .anyMatch(each ->
+            isStored(each.begin, node) && !each.end.mustSurvive() && !isStored(each.end, node));
+  }
+
+  private static boolean isStored(Write write, Endpoint node) {
+    return write.token != null && node.hasStored(write.token);
   }
 
   private boolean isRequired(TableHistory.CellWrite cell, Rows shown) {
