@@ -54,7 +54,7 @@ final class DefinitionTransfer {
 
   /// Returns whether it has changed the cluster schema.
   boolean run() {
-    if (!split.isComparable()) {
+    if (!split.isComparable() || finder.lacksEarlierRebuild(split)) {
       return false;
     }
     from.columnsOldestFirst().stream().filter(this::isMissing).forEach(this::chooseIdentity);

@@ -397,6 +397,23 @@ class ReplayedMigrationTest {
     assertOnAll(ROWS, "1,a");
   }
 
+  @Test
+  void typeThatARebuildHasRevertedDoesNotReturnIfALaterRebuildOvertakesThatOne() {
+    List<List<String>> history =
+        List.of(
+            List.of(CREATE),
+            RebuildOrder.RENAME_LAST.rebuild("id INTEGER PRIMARY KEY, name BLOB"),
+            RebuildOrder.RENAME_LAST.rebuild("id INTEGER PRIMARY KEY, name TEXT"),
+            RebuildOrder.RENAME_LAST.rebuild("id INTEGER PRIMARY KEY, name TEXT, CHECK (id > 0)"));
+    migrate(a, MigrationUnit.STATEMENT, history);
+    var replay = new ArrayList<>(migrate(b, MigrationUnit.MIGRATION, history));
+    replay.remove(2);
+
+    a.apply(replay);
+
+    assertOnAll("SELECT type FROM pragma_table_info('t') WHERE name = 'name'", "TEXT");
+  }
+
   /// Returns the history with another name for the copy.
   private static List<List<String>> withCopy(String name, List<List<String>> history) {
     return history.stream()
