@@ -26,7 +26,6 @@ import dev.verdigris.time.HybridClock;
 import dev.verdigris.time.Moment;
 import dev.verdigris.versionvector.ProvisionalVersions;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -68,9 +67,6 @@ public final class SyncClient {
   /// A node that is following an import takes no snapshot, which would close its clients' connections.
   private static final Duration SNAPSHOT_PAUSE_AFTER_BULK = Duration.ofHours(1);
 
-  /// The weight of a partial version in a request, measured in whole versions.
-  private static final int PART_WEIGHT = 16;
-
   private final SyncConfig config;
   private final ActorId self;
 
@@ -91,7 +87,7 @@ public final class SyncClient {
   private final TreeMap<SyncId, ClientSession> draining = new TreeMap<>();
 
   private final SyncWaits waits = new SyncWaits();
-  private final ArrivingVersions arriving = new ArrivingVersions();
+  private final RequestPlanner planner;
 
   /// Whether only one other member was up when the last round began.
   private boolean hasOnePeer;
@@ -145,6 +141,7 @@ public final class SyncClient {
     this.clock = clock;
     backoff = new RoundBackoff(config.roundMin(), config.roundMax(), random);
     peerSelector = new SyncPeerSelector(random);
+    planner = new RequestPlanner(config, sessions.values(), draining.values());
   }
 
   /// Switches to another cluster. Open sessions continue.
@@ -214,7 +211,7 @@ public final class SyncClient {
 
   /// Records that a peer has pushed bulk data.
   public void onBulkPushed(Changeset.Full chunk, Moment now) {
-    arriving.onPushed(chunk, now);
+    planner.onBulkPushed(chunk, now);
     if (catchUp.isCaughtUp()) {
       noSnapshotUntil = now.plus(SNAPSHOT_PAUSE_AFTER_BULK);
     }
@@ -660,13 +657,7 @@ public final class SyncClient {
       return;
     }
     List<Need> needs = Needs.between(localState.state(), remote, self);
-    List<Need> pieces =
-        Needs.split(
-            waits.isEmpty() ? arriving.subtractFrom(needs, now) : needs,
-            config.versionsPerRequest(),
-            config.sizes().piecesPlannedMax());
-    session.isFarBehind = pieces.size() > 1 || !session.hasAllDifferences();
-    session.unrequested.addAll(pieces);
+    planner.plan(session, needs, waits.isEmpty(), now);
     if (snapshotAttempts < SNAPSHOTS_MAX
         && state.snapshotBytes() > 0
         && (noSnapshotUntil == null || now.isAfter(noSnapshotUntil))
@@ -776,7 +767,7 @@ public final class SyncClient {
       return;
     }
     while (session.requestsOutstanding < config.requestsOutstandingMax()) {
-      List<Need> needs = nextRequest(session);
+      List<Need> needs = planner.takeRequest(session);
       if (needs.isEmpty()) {
         break;
       }
@@ -785,35 +776,6 @@ public final class SyncClient {
     if (session.requestsOutstanding == 0) {
       close(id, SyncEnd.DONE, out);
     }
-  }
-
-  private List<Need> nextRequest(ClientSession session) {
-    var request = new ArrayList<Need>();
-    long weight = 0;
-    while (weight < config.versionsPerRequest()
-        && !session.unrequested.isEmpty()
-        && request.size() < SyncServer.NEEDS_PER_REQUEST_MAX / 2) {
-      for (Need need : withoutInFlight(session.unrequested.remove())) {
-        session.requested.add(need);
-        request.add(need);
-        weight +=
-            switch (need) {
-              case Need.Whole(_, var versions) -> versions.count();
-              case Need.Part _ -> PART_WEIGHT;
-            };
-      }
-    }
-    return request;
-  }
-
-  private List<Need> withoutInFlight(Need piece) {
-    List<Need> rest = List.of(piece);
-    for (var group : List.of(draining, sessions)) {
-      for (ClientSession other : group.values()) {
-        rest = rest.stream().flatMap(need -> other.requested.subtractFrom(need).stream()).toList();
-      }
-    }
-    return rest;
   }
 
   /// Handles [TimerKey.SyncTimeout] for an outgoing session.
