@@ -77,6 +77,7 @@ final class InputCodes {
       case SyncMessage.Provisional(var state) -> kind(92, state.awaited().versions().size());
       case SyncMessage.DependsOn(var needed) -> kind(91, needed.versions().size());
       case SyncMessage.Stopping _ -> kind(93, 0);
+      case SyncMessage.Backlog(var backlog) -> kind(94, backlog.versions().size());
       case SyncMessage.RequestDone _ -> kind(46, 0);
       case SyncMessage.CatchingUp(var contacts, _) -> kind(70, contacts.size());
       case SyncMessage.GroupDigests(var digests) -> kind(73, digests.size());

@@ -185,7 +185,9 @@ public final class Broadcast {
   }
 
   /// Queues a local changeset, which [#flush] sends.
-  public void originate(Changeset.Full chunk, Moment now) {
+  ///
+  /// @return whether it is bulk data
+  public boolean originate(Changeset.Full chunk, Moment now) {
     refreshMap(now);
     originated++;
     boolean isBulk = classifier.isBulk(chunk, now);
@@ -209,6 +211,7 @@ public final class Broadcast {
     state.isBulk = isBulk;
     isLocalBatchOpen = map.size() > 0; // until a copy does not wait
     enqueue(state);
+    return isBulk;
   }
 
   /// Queues a rumor seen for the first time according to its relay instruction. [#flush] sends it.

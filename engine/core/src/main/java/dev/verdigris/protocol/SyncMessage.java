@@ -154,6 +154,12 @@ public sealed interface SyncMessage {
   /// concern the [Changes] that follow. It is omitted if there are none.
   record Provisional(ProvisionalState state) implements SyncMessage {}
 
+  /// The versions that are bulk data, or must not overtake it, so that the client requests them last. It
+  /// precedes the server's [State], and is omitted if there are none.
+  ///
+  /// @param versions has no holders
+  record Backlog(Dependencies versions) implements SyncMessage {}
+
   record Changes(Changeset changeset) implements SyncMessage {}
 
   record RequestDone() implements SyncMessage {}

@@ -332,7 +332,8 @@ public final class NodeStateMachine {
     InvariantViolationError.check(
         chunk.actor().equals(swim.self().actor()),
         "only local transactions may originate a broadcast");
-    broadcast.originate(chunk, now);
+    boolean isBulk = broadcast.originate(chunk, now);
+    syncServer.onBroadcast(chunk, isBulk, now);
   }
 
   private void onPush(Message.Push push, Moment now, Consumer<? super Effect> out) {
@@ -351,6 +352,7 @@ public final class NodeStateMachine {
       boolean isBatched = push.isBatch() || rumor.changeset().isUrgent();
       boolean mayWait = !isBatched && !broadcast.isRequested(rumor.changeset());
       boolean isBulk = broadcast.isBulk(rumor.changeset(), now);
+      syncServer.onBroadcast(rumor.changeset(), isBulk, now);
       if (isBulk) {
         syncClient.onBulkPushed(rumor.changeset(), now);
       }
@@ -566,6 +568,7 @@ public final class NodeStateMachine {
           SyncMessage.Epochs _,
           SyncMessage.CatchingUp _,
           SyncMessage.Stopping _,
+          SyncMessage.Backlog _,
           SyncMessage.GroupDigests _,
           SyncMessage.SplitGroups _,
           SyncMessage.ListGroups _,

@@ -4,7 +4,6 @@ import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.RangeSet;
-import dev.verdigris.model.VersionRange;
 import dev.verdigris.protocol.Need;
 import dev.verdigris.time.Moment;
 import java.time.Duration;
@@ -51,18 +50,7 @@ final class ArrivingVersions {
     }
     var rest = new ArrayList<Need>();
     for (Need need : needs) {
-      RangeSet omitted = arriving.getOrDefault(need.actor(), RangeSet.EMPTY);
-      switch (need) {
-        case Need.Whole(var actor, var versions) ->
-            RangeSet.of(versions).minus(omitted).ranges().stream()
-                .map(range -> new Need.Whole(actor, VersionRange.of(range.first(), range.last())))
-                .forEach(rest::add);
-        case Need.Part part -> {
-          if (!omitted.contains(part.version().value())) {
-            rest.add(part);
-          }
-        }
-      }
+      rest.addAll(Needs.without(need, arriving.getOrDefault(need.actor(), RangeSet.EMPTY)));
     }
     return rest;
   }

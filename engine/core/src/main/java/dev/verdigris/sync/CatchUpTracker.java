@@ -143,6 +143,11 @@ public final class CatchUpTracker {
     return isCaughtUp;
   }
 
+  /// Returns whether this node has started without data, and is not caught up yet.
+  boolean isNew() {
+    return !startedWithData && !isCaughtUp;
+  }
+
   /// Returns whether the decision is waiting for peers' states rather than for their data, which
   /// sync fetches at its own pace. After the timeout, the wait may be long and is no longer urgent.
   boolean isWaitingForStates() {

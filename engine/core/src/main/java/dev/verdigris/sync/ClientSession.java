@@ -15,6 +15,8 @@ import dev.verdigris.protocol.SyncState;
 import dev.verdigris.time.Moment;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +39,12 @@ final class ClientSession {
 
   /// Ranges that the peer has and this node is missing, and that have not been requested yet.
   final ArrayDeque<Need> unrequested = new ArrayDeque<>();
+
+  /// See [SyncMessage.Backlog].
+  Dependencies peerBacklog = Dependencies.NONE;
+
+  /// The writers of whose backlog the session has planned a part.
+  final Set<ActorId> backlogWriters = new TreeSet<>();
 
   final InFlightRequests requested = new InFlightRequests();
 

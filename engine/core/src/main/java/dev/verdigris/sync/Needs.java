@@ -74,6 +74,34 @@ public final class Needs {
         });
   }
 
+  /// Returns the parts of a need whose versions are among `versions`.
+  static List<Need> within(Need need, RangeSet versions) {
+    return select(need, versions, true);
+  }
+
+  /// Returns the parts of a need whose versions are not among `versions`.
+  static List<Need> without(Need need, RangeSet versions) {
+    return select(need, versions, false);
+  }
+
+  private static List<Need> select(Need need, RangeSet versions, boolean keepsListed) {
+    VersionRange range =
+        switch (need) {
+          case Need.Whole whole -> whole.versions();
+          case Need.Part part -> VersionRange.single(part.version());
+        };
+    boolean isAnyListed = versions.intersects(range.first().value(), range.last().value());
+    if (!isAnyListed || versions.containsAll(range.first().value(), range.last().value())) {
+      return isAnyListed == keepsListed ? List.of(need) : List.of();
+    }
+    RangeSet needed = RangeSet.of(range);
+    return (keepsListed ? needed.intersect(versions) : needed.minus(versions))
+        .ranges().stream()
+            .<Need>map(
+                part -> new Need.Whole(need.actor(), VersionRange.of(part.first(), part.last())))
+            .toList();
+  }
+
   /// Splits long version ranges into pieces of at most `versionsMax`, so that several peers can
   /// share the work and no request occupies a peer for long. Stops after `piecesMax` pieces.
   public static List<Need> split(List<Need> needs, int versionsMax, int piecesMax) {
@@ -104,11 +132,7 @@ public final class Needs {
   /// than this node has.
   static List<Need> clip(Need need, ActorVersions stored) {
     return switch (need) {
-      case Need.Whole(var actor, var versions) ->
-          RangeSet.of(versions).intersect(stored.completeVersions()).ranges().stream()
-              .<Need>map(
-                  range -> new Need.Whole(actor, VersionRange.of(range.first(), range.last())))
-              .toList();
+      case Need.Whole _ -> within(need, stored.completeVersions());
       case Need.Part(var actor, var version, var seqs) -> {
         PartialVersion partial = stored.partials().get(version);
         RangeSet served = partial == null ? seqs : seqs.intersect(partial.received());

@@ -1,7 +1,10 @@
 package dev.verdigris.sync;
 
+import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Changeset;
+import dev.verdigris.model.RangeSet;
 import dev.verdigris.protocol.Need;
+import dev.verdigris.protocol.SyncMessage;
 import dev.verdigris.time.Moment;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -9,6 +12,10 @@ import java.util.List;
 
 /// Decides which of the missing versions each outgoing session requests, and in which order. Not
 /// thread-safe.
+///
+/// A session requests its peer's [backlog][SyncMessage.Backlog] last. Its plan is fixed, so a small
+/// change that is missed later needs another session. One writer's backlog therefore leaves a session
+/// and a peer free, unless there is only one.
 final class RequestPlanner {
   /// The weight of a partial version in a request, measured in whole versions.
   private static final int PART_WEIGHT = 16;
@@ -34,14 +41,28 @@ final class RequestPlanner {
   /// Plans the requests of a session whose peer has `needs`.
   ///
   /// @param mayPostpone whether versions may be left to a later session
-  void plan(ClientSession session, List<Need> needs, boolean mayPostpone, Moment now) {
+  /// @param peers how many other members are up
+  void plan(ClientSession session, List<Need> needs, boolean mayPostpone, int peers, Moment now) {
+    int backlogSessionsMax = Math.max(1, Math.min(peers, config.clientSessionsMax()) - 1);
+    var ordered = new ArrayList<Need>();
+    var last = new ArrayList<Need>();
+    for (Need need : mayPostpone ? arriving.subtractFrom(needs, now) : needs) {
+      RangeSet backlog = session.peerBacklog.get(need.actor());
+      ordered.addAll(Needs.without(need, backlog));
+      if (!mayPostpone || countSessionsFetching(need.actor()) < backlogSessionsMax) {
+        last.addAll(Needs.within(need, backlog));
+      }
+    }
+    last.forEach(need -> session.backlogWriters.add(need.actor()));
+    ordered.addAll(last);
     List<Need> pieces =
-        Needs.split(
-            mayPostpone ? arriving.subtractFrom(needs, now) : needs,
-            config.versionsPerRequest(),
-            config.sizes().piecesPlannedMax());
+        Needs.split(ordered, config.versionsPerRequest(), config.sizes().piecesPlannedMax());
     session.isFarBehind = pieces.size() > 1 || !session.hasAllDifferences();
     session.unrequested.addAll(pieces);
+  }
+
+  private long countSessionsFetching(ActorId writer) {
+    return open.stream().filter(session -> session.backlogWriters.contains(writer)).count();
   }
 
   /// Takes the next request from the session's plan. It is empty if nothing is left.

@@ -89,8 +89,8 @@ public final class SyncClient {
   private final SyncWaits waits = new SyncWaits();
   private final RequestPlanner planner;
 
-  /// Whether only one other member was up when the last round began.
-  private boolean hasOnePeer;
+  /// How many other members were up when the last round began.
+  private int peerCount;
 
   /// Receives the result of each session once this node is stopping; null until then.
   private @Nullable Consumer<PeerVersions> handover;
@@ -333,7 +333,7 @@ public final class SyncClient {
     }
     rounds++;
     lastRoundAt = now;
-    hasOnePeer = peers.size() == 1;
+    peerCount = peers.size();
     var busy = new TreeSet<ActorId>();
     sessions.values().forEach(session -> busy.add(session.peer));
     int free = config.clientSessionsMax() - sessions.size() - draining.size();
@@ -441,6 +441,9 @@ public final class SyncClient {
       case SyncMessage.CatchingUp catchingUp when !session.hasState ->
           session.peerCatchingUp = catchingUp;
       case SyncMessage.Stopping _ when !session.hasState -> session.isPeerStopping = true;
+      case SyncMessage.Backlog(var versions) when !session.hasState ->
+          session.peerBacklog =
+              catchUp.isNew() || versions.isTooLarge() ? Dependencies.NONE : versions;
       case SyncMessage.Removals(var removals) when !session.hasState ->
           shared.mergeRemovals(removals, now, out);
       case SyncMessage.Retention(var retention) when !session.hasState ->
@@ -489,6 +492,7 @@ public final class SyncClient {
       case SyncMessage.State _,
           SyncMessage.CatchingUp _,
           SyncMessage.Stopping _,
+          SyncMessage.Backlog _,
           SyncMessage.GroupDigests _,
           SyncMessage.SplitGroups _,
           SyncMessage.ListGroups _,
@@ -615,7 +619,7 @@ public final class SyncClient {
             remote,
             session.peerHorizon,
             session.peerCatchingUp == null,
-            hasOnePeer);
+            peerCount == 1);
     if (shared.gate().admits(peer, localState.state(), now, out) && !session.check.hasFailed()) {
       acceptState(session, state, now);
       repairStranded(session, offered, out);
@@ -657,7 +661,7 @@ public final class SyncClient {
       return;
     }
     List<Need> needs = Needs.between(localState.state(), remote, self);
-    planner.plan(session, needs, waits.isEmpty(), now);
+    planner.plan(session, needs, waits.isEmpty(), peerCount, now);
     if (snapshotAttempts < SNAPSHOTS_MAX
         && state.snapshotBytes() > 0
         && (noSnapshotUntil == null || now.isAfter(noSnapshotUntil))

@@ -6,7 +6,9 @@ import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorRecord;
 import dev.verdigris.model.ActorRecords;
 import dev.verdigris.model.ActorVersions;
+import dev.verdigris.model.Changeset;
 import dev.verdigris.model.ClusterId;
+import dev.verdigris.model.Dependencies;
 import dev.verdigris.model.Epoch;
 import dev.verdigris.model.ProvisionalState;
 import dev.verdigris.model.Timestamp;
@@ -52,6 +54,7 @@ public final class SyncServer {
   private final SyncGate gate;
   private final HybridClock clock;
   private final TreeMap<SyncId, Session> sessions = new TreeMap<>();
+  private final BulkWriters bulkWriters = new BulkWriters();
 
   private boolean leaving;
   private long served;
@@ -120,6 +123,11 @@ public final class SyncServer {
   /// Switches to another cluster. Open sessions continue.
   public void moveTo(ClusterId other) {
     cluster = other;
+  }
+
+  /// Records how broadcast has classified a local or pushed chunk.
+  public void onBroadcast(Changeset.Full chunk, boolean isBulk, Moment now) {
+    bulkWriters.onBroadcast(chunk, isBulk, now);
   }
 
   /// Handles a session that a peer opened.
@@ -236,6 +244,10 @@ public final class SyncServer {
     session.offersSnapshot = start.snapshotBytes() > 0;
     SyncState advertised = AdvertisedSyncState.of(state, self);
     sendProvisional(id, out);
+    Dependencies backlog = bulkWriters.backlogOf(advertised, session.lastActivityAt);
+    if (!backlog.isEmpty()) {
+      out.accept(new Effect.SendSync(id, new SyncMessage.Backlog(backlog)));
+    }
     out.accept(
         new Effect.SendSync(
             id, new SyncMessage.State(start.clock(), advertised, start.snapshotBytes())));
@@ -295,6 +307,7 @@ public final class SyncServer {
           SyncMessage.State _,
           SyncMessage.CatchingUp _,
           SyncMessage.Stopping _,
+          SyncMessage.Backlog _,
           SyncMessage.GroupDigests _,
           SyncMessage.SplitGroups _,
           SyncMessage.ListGroups _,

@@ -102,6 +102,10 @@ public final class SyncCodec {
         out.u8(WireFormat.SYNC_DEPENDS_ON);
         DependenciesCodec.write(out, dependencies);
       }
+      case SyncMessage.Backlog(var versions) -> {
+        out.u8(WireFormat.SYNC_BACKLOG);
+        DependenciesCodec.write(out, versions);
+      }
       case SyncMessage.RequestDone() -> out.u8(WireFormat.SYNC_REQUEST_DONE);
       case SyncMessage.Stopping() -> out.u8(WireFormat.SYNC_STOPPING);
       case SyncMessage.CatchingUp catchingUp -> SyncNoticeCodec.write(out, catchingUp);
@@ -158,6 +162,8 @@ public final class SyncCodec {
           known(new SyncMessage.Provisional(DependenciesCodec.readState(in)), in);
       case WireFormat.SYNC_DEPENDS_ON ->
           known(new SyncMessage.DependsOn(DependenciesCodec.read(in)), in);
+      case WireFormat.SYNC_BACKLOG ->
+          known(new SyncMessage.Backlog(DependenciesCodec.read(in)), in);
       case WireFormat.SYNC_REQUEST_DONE -> known(new SyncMessage.RequestDone(), in);
       case WireFormat.SYNC_STOPPING -> known(new SyncMessage.Stopping(), in);
       case WireFormat.SYNC_CATCHING_UP -> known(SyncNoticeCodec.readCatchingUp(in), in);

@@ -116,6 +116,7 @@ public final class WireFormat {
   static final int SYNC_DEPENDS_ON = 49;
   static final int SYNC_PROVISIONAL = 56;
   static final int SYNC_STOPPING = 57;
+  static final int SYNC_BACKLOG = 58;
   static final int SYNC_CATCHING_UP = 40;
   static final int SYNC_REMOVALS = 41;
   static final int ACK_REQUEST = 50;

@@ -9,6 +9,7 @@ import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.ClusterId;
 import dev.verdigris.model.DbVersion;
+import dev.verdigris.model.Dependencies;
 import dev.verdigris.model.NodeAddress;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.Samples;
@@ -239,14 +240,73 @@ class SyncClientTest {
 
   @Test
   void caughtUpNodeFollowsAnImportWithoutASnapshot() {
-    catchUp.onContactsResolved(List.of(), false);
-    catchUp.flush(List::of, now, effects::add);
+    catchUpAlone();
     client.onBulkPushed(Samples.completeVersion(A, 100), now);
     flush(PEERS);
 
     stateWithSnapshot(FIRST, 100);
 
     assertThat(requested()).containsExactly(new Need.Whole(A, VersionRange.of(1, 99)));
+  }
+
+  private void backlog(SyncId id, long... bounds) {
+    receive(id, new SyncMessage.Backlog(Dependencies.of(Map.of(A, RangeSet.ofBounds(bounds)))));
+  }
+
+  private void catchUpAlone() {
+    catchUp.onContactsResolved(List.of(), false);
+    catchUp.flush(List::of, now, effects::add);
+  }
+
+  private static Need whole(long first, long last) {
+    return new Need.Whole(A, VersionRange.of(first, last));
+  }
+
+  @Test
+  void requestsTheBacklogLastAndInOrder() {
+    catchUpAlone();
+    flush(PEERS);
+
+    backlog(FIRST, 1, 4, 6, 9);
+    state(FIRST, 10);
+
+    assertThat(requested()).containsExactly(whole(5, 5), whole(10, 10), whole(1, 4), whole(6, 9));
+  }
+
+  @Test
+  void newNodeIgnoresTheBacklog() {
+    flush(PEERS);
+
+    backlog(FIRST, 1, 4, 6, 9);
+    state(FIRST, 10);
+
+    assertThat(requested()).containsExactly(whole(1, 10));
+  }
+
+  @Test
+  void backlogLeavesOnePeerFreeForSmallChanges() {
+    catchUpAlone();
+    flush(PEERS);
+    backlog(FIRST, 1, 5);
+    state(FIRST, 5);
+
+    backlog(SECOND, 1, 9);
+    state(SECOND, 10);
+
+    assertThat(requested()).containsExactly(whole(10, 10));
+  }
+
+  @Test
+  void waitForSyncFetchesTheBacklogFromEveryPeer() {
+    catchUpAlone();
+    client.beginWait(1, PEERS, now, effects::add);
+    backlog(FIRST, 1, 5);
+    state(FIRST, 5);
+
+    backlog(SECOND, 1, 9);
+    state(SECOND, 10);
+
+    assertThat(requested()).containsExactly(whole(10, 10), whole(6, 9));
   }
 
   @Test

@@ -144,7 +144,8 @@ final class RandomMessages {
   }
 
   SyncMessage syncMessage() {
-    return switch (random.nextInt(21)) {
+    return switch (random.nextInt(22)) {
+      case 21 -> new SyncMessage.Backlog(dependencies());
       case 20 -> new SyncMessage.Stopping();
       case 19 -> new SyncMessage.Provisional(new ProvisionalState(dependencies(), dependencies()));
       case 18 ->

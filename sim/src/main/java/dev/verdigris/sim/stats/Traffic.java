@@ -84,7 +84,10 @@ public final class Traffic {
               (long) VECTOR_ENTRY_BYTES * state.actors().size();
           case SyncMessage.Epochs(var epochs, _) -> (long) VECTOR_ENTRY_BYTES * epochs.size();
           case SyncMessage.Request(var needs) -> (long) NEED_BYTES * needs.size();
-          case SyncMessage.GroupDigests _, SyncMessage.SplitGroups _, SyncMessage.ListGroups _ ->
+          case SyncMessage.GroupDigests _,
+              SyncMessage.SplitGroups _,
+              SyncMessage.ListGroups _,
+              SyncMessage.Backlog _ ->
               SyncCodec.encode(message).length;
           case SyncMessage.Start _,
               SyncMessage.CatchingUp _,
