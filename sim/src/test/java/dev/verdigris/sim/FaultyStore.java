@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +43,8 @@ final class FaultyStore extends SqliteStore {
 
   private static final List<String> ACCEPTING =
       List.of("DROP TRIGGER IF EXISTS no_insert", "DROP TRIGGER IF EXISTS no_update");
+
+  private static final Pattern CREATED_TABLE = Pattern.compile("CREATE TABLE (\\w+)");
 
   /// The only column that simulations add with a random default.
   static final String RANDOM_COLUMN = "token";
@@ -248,14 +251,20 @@ final class FaultyStore extends SqliteStore {
   /// values that the triggers reject.
   private void updateSchema() {
     // A power failure can take the first application of the schema files along.
-    rejects &=
-        replica().connection().query("SELECT 1 FROM sqlite_schema WHERE name = 'service'").exist();
+    rejects &= hasTablesOfSchemaFiles();
     (rejects ? REJECTING : ACCEPTING).forEach(replica().connection()::exec);
     if (rejects) {
       return;
     }
     SchemaResult result = replica().applySchema(schemaFiles());
     LazyAssert.check(result.commit() == null, () -> "applying a schema unexpectedly wrote rows");
+  }
+
+  private boolean hasTablesOfSchemaFiles() {
+    List<String> stored = replica().connection().query("SELECT name FROM sqlite_schema").texts();
+    return Stream.concat(Workload.SCHEMA.stream(), otherTables.stream())
+        .flatMap(file -> CREATED_TABLE.matcher(file).results())
+        .allMatch(table -> stored.contains(table.group(1)));
   }
 
   void applyPendingActions() {
