@@ -69,8 +69,9 @@ final class VersionCopier {
     available.forEach((each, versions) ->
         missing.put(each, versions.completeVersions().minus(storedInReplacement(each))));
     Dependencies sinceBackup = Dependencies.of(missing);
+    ProvisionalState carriedOver =
+        ProvisionalVersionsTable.load(previous).minus(wholeInReplacement());
     copy(actor, available.getOrDefault(actor, ActorVersions.EMPTY));
-    ProvisionalState carriedOver = ProvisionalVersionsTable.load(previous);
     ProvisionalState provisional =
         carriedOver.listed(actor).isEmpty() ? incomplete : incomplete.plus(carriedOver);
     if (sinceBackup.versions().containsKey(actor) && sinceBackup.versions().size() > 1) {
@@ -79,6 +80,18 @@ final class VersionCopier {
               provisional.awaited().plus(sinceBackup).limited(actor), provisional.stranded());
     }
     save(provisional);
+  }
+
+  private Dependencies wholeInReplacement() {
+    var whole = new TreeMap<ActorId, RangeSet>();
+    replacement
+        .versionVector()
+        .forEach((actor, versions) ->
+            whole.put(
+                actor,
+                incomplete.settledAmong(
+                    actor, versions.completeVersions().minus(contested(actor)))));
+    return Dependencies.of(whole);
   }
 
   private RangeSet storedInReplacement(ActorId actor) {

@@ -11,8 +11,11 @@ import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
+import dev.verdigris.model.Dependencies;
+import dev.verdigris.model.ProvisionalState;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.VersionRange;
+import dev.verdigris.protocol.Effect;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.LocalTable;
 import dev.verdigris.store.ReplicaConfig;
@@ -145,6 +148,33 @@ class SnapshotFileTest {
       assertThat(rows(node)).startsWith("1peerlater ");
       assertThat(node.loadProvisionalVersions().awaited().versions())
           .isEqualTo(Map.of(NODE, RangeSet.of(3, 4), ANOTHER, RangeSet.of(1, 1)));
+    }
+  }
+
+  @Test
+  void writeThatIsWholeInTheBackupDoesNotBecomeProvisionalInARestore() {
+    try (Replica node = open(database, NODE)) {
+      var lost = new ActorId(9, 9);
+      var stranded =
+          Dependencies.of(
+              Map.of(NODE, RangeSet.of(1, 3), PEER, RangeSet.of(1, 1), lost, RangeSet.of(1, 1)));
+      node.apply(
+          new Effect.Apply(
+              List.of(),
+              List.of(),
+              RangeSet.EMPTY,
+              new ProvisionalState(Dependencies.NONE, stranded)));
+    }
+    SnapshotFile.removeActorId(snapshot, () -> false);
+
+    assertThat(SnapshotFile.resume(snapshot, NODE, ANOTHER, database, clock)).isTrue();
+
+    try (Replica node = open(snapshot, OTHER)) {
+      ProvisionalState provisional = node.loadProvisionalVersions();
+      assertThat(provisional.listed(PEER)).isEqualTo(RangeSet.EMPTY);
+      assertThat(provisional.listed(NODE))
+          .as("copied into the backup")
+          .isEqualTo(RangeSet.of(3, 3));
     }
   }
 
