@@ -9,19 +9,26 @@ import dev.verdigris.fork.Reissuer;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorRecords;
 import dev.verdigris.model.ActorVersions;
+import dev.verdigris.model.Change;
 import dev.verdigris.model.Changeset;
+import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.Dependencies;
 import dev.verdigris.model.Epoch;
+import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.ProvisionalState;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.VersionRange;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Need;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /// Copies transactions from a node's database into the snapshot or backup that is about to replace it.
 final class VersionCopier {
@@ -60,26 +67,66 @@ final class VersionCopier {
     save(both.minus(Dependencies.of(whole)));
   }
 
-  /// Copies only the transactions of the node itself, because the rest of its database may be damaged. They
-  /// omit the cells that other actors have overwritten, so they are provisional until sync has brought the rest.
+  /// Copies only the transactions of the node itself, because the rest of its database may be damaged. If
+  /// other actors may have overwritten some of their cells, they are provisional until sync has brought those.
+  ///
+  /// @param actor that of the previous database
   void copyOwn(ActorId actor) {
-    SortedMap<ActorId, ActorVersions> available =
-        new VersionVectorTables(previous, new Sites(previous)).load();
-    var missing = new TreeMap<ActorId, RangeSet>();
-    available.forEach((each, versions) ->
-        missing.put(each, versions.completeVersions().minus(storedInReplacement(each))));
-    Dependencies sinceBackup = Dependencies.of(missing);
-    ProvisionalState carriedOver =
-        ProvisionalVersionsTable.load(previous).minus(wholeInReplacement());
-    copy(actor, available.getOrDefault(actor, ActorVersions.EMPTY));
-    ProvisionalState provisional =
-        carriedOver.listed(actor).isEmpty() ? incomplete : incomplete.plus(carriedOver);
-    if (sinceBackup.versions().containsKey(actor) && sinceBackup.versions().size() > 1) {
-      provisional =
-          new ProvisionalState(
-              provisional.awaited().plus(sinceBackup).limited(actor), provisional.stranded());
+    Dependencies whole = wholeInReplacement();
+    var available = new TreeMap<ActorId, RangeSet>();
+    new VersionVectorTables(previous, new Sites(previous))
+        .load()
+        .forEach((each, versions) -> available.put(each, versions.completeVersions()));
+    RangeSet own = Objects.requireNonNullElse(available.remove(actor), RangeSet.EMPTY);
+    RangeSet missing = own.minus(storedInReplacement(actor));
+    RangeSet reused = own.minus(missing).intersect(contested(actor));
+    RangeSet completed = own.minus(missing).intersect(incomplete.listed(actor)).minus(reused);
+
+    read(actor, missing, replacement::apply);
+    // A reissued change is no longer the node's own, so another restore would not copy it.
+    reissue(actor, reused.plus(completed), isMissingFromReplacement(actor, completed));
+
+    ProvisionalState provisional = incomplete.minus(versionsOf(actor, completed));
+    ProvisionalState carriedOver = ProvisionalVersionsTable.load(previous).minus(whole);
+    if (!carriedOver.listed(actor).isEmpty()) {
+      provisional = provisional.plus(carriedOver);
+    }
+    RangeSet copied = missing.plus(completed);
+    Dependencies sinceBackup =
+        Dependencies.of(available)
+            .map((each, versions) -> versions.minus(storedInReplacement(each)));
+    Dependencies needed = OverwritingVersions.among(sinceBackup, copied, changes);
+    if (!needed.isEmpty()) {
+      Dependencies awaited = provisional.awaited().plus(needed).plus(versionsOf(actor, copied));
+      provisional = new ProvisionalState(awaited.limited(actor), provisional.stranded());
     }
     save(provisional);
+  }
+
+  private static Dependencies versionsOf(ActorId actor, RangeSet versions) {
+    return Dependencies.of(Collections.singletonMap(actor, versions));
+  }
+
+  /// Identifies a change within its version.
+  private record Cell(DbVersion version, String table, PackedKey key, String column) {
+    Cell(Changeset.Full chunk, Change change) {
+      this(chunk.version(), change.table(), change.key(), change.column());
+    }
+  }
+
+  /// Returns a test that rejects the changes of these versions that the replacement has.
+  private Predicate<Cell> isMissingFromReplacement(ActorId actor, RangeSet versions) {
+    var stored = new HashSet<Cell>();
+    for (RangeSet.Range range : versions.ranges()) {
+      replacement.read(
+          new Need.Whole(actor, VersionRange.of(range.first(), range.last())),
+          changeset -> {
+            if (changeset instanceof Changeset.Full chunk) {
+              chunk.changes().forEach(change -> stored.add(new Cell(chunk, change)));
+            }
+          });
+    }
+    return Predicate.not(stored::contains);
   }
 
   private Dependencies wholeInReplacement() {
@@ -110,7 +157,7 @@ final class VersionCopier {
     RangeSet missing = available.completeVersions().minus(stored);
     RangeSet inBoth = available.completeVersions().intersect(stored);
     read(actor, missing, replacement::apply);
-    reissue(actor, inBoth.intersect(contested(actor).plus(incomplete.listed(actor))));
+    reissue(actor, inBoth.intersect(contested(actor).plus(incomplete.listed(actor))), _ -> true);
   }
 
   private RangeSet contested(ActorId actor) {
@@ -119,13 +166,28 @@ final class VersionCopier {
 
   /// The replacement can have a version's number without its changes: another transaction after a fork, or a
   /// provisional version. The previous database may have the only copy of those changes.
-  private void reissue(ActorId writer, RangeSet versions) {
+  private void reissue(ActorId writer, RangeSet versions, Predicate<Cell> isWanted) {
     ActorId unused = replacement.actor();
     ActorId newActor =
         Reissuer.actorAbove(writer, new ActorId(unused.high(), ~unused.low() ^ writer.low()));
     var reissuer = new Reissuer(newActor, version -> replacement.apply(List.of(version)));
-    read(writer, versions, changesets -> changesets.forEach(reissuer::add));
+    read(
+        writer,
+        versions,
+        changesets -> changesets.forEach(each -> reissuer.add(filter(each, isWanted))));
     reissuer.finish();
+  }
+
+  private static Changeset filter(Changeset changeset, Predicate<Cell> isWanted) {
+    return changeset instanceof Changeset.Full chunk
+        ? new Changeset.Full(
+            chunk.actor(),
+            chunk.version(),
+            chunk.changes().stream().filter(each -> isWanted.test(new Cell(chunk, each))).toList(),
+            chunk.seqs(),
+            chunk.lastSeq(),
+            chunk.timestamp())
+        : changeset;
   }
 
   private void read(ActorId actor, RangeSet versions, Consumer<List<Changeset>> onVersion) {

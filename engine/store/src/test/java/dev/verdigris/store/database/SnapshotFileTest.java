@@ -23,6 +23,8 @@ import dev.verdigris.store.SqlNames;
 import dev.verdigris.store.connection.DatabaseFiles;
 import dev.verdigris.store.replica.BuiltInObjects;
 import dev.verdigris.time.HybridClock;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -148,6 +150,65 @@ class SnapshotFileTest {
       assertThat(rows(node)).startsWith("1peerlater ");
       assertThat(node.loadProvisionalVersions().awaited().versions())
           .isEqualTo(Map.of(NODE, RangeSet.of(3, 4), ANOTHER, RangeSet.of(1, 1)));
+    }
+  }
+
+  /// Lets the node merge a write of another actor that the snapshot lacks.
+  private void mergeLaterWriteOfPeer(String statement) {
+    try (Replica node = open(database, NODE);
+        Replica peer = Replica.open(ReplicaConfig.memory(ANOTHER), clock)) {
+      peer.applySchema(SCHEMA);
+      Peers.sendMissing(node, peer);
+      write(peer, statement);
+      Peers.sendMissing(peer, node);
+    }
+  }
+
+  @Test
+  void laterWritesOfAResumedActorDoNotAwaitWritesToOtherRows() {
+    mergeLaterWriteOfPeer("INSERT INTO t VALUES (9, 9, 9)");
+    SnapshotFile.removeActorId(snapshot, () -> false);
+
+    assertThat(SnapshotFile.resume(snapshot, NODE, OTHER, database, clock)).isTrue();
+
+    try (Replica node = open(snapshot, OTHER)) {
+      assertThat(node.loadProvisionalVersions()).isEqualTo(ProvisionalState.NONE);
+    }
+  }
+
+  @Test
+  void laterWritesOfAResumedActorAwaitEverythingIfTheirOverwrittenRowsWerePruned() {
+    mergeLaterWriteOfPeer("DELETE FROM t WHERE id = 4");
+    try (Replica node = open(database, NODE)) {
+      node.pruneLog();
+    }
+    SnapshotFile.removeActorId(snapshot, () -> false);
+
+    assertThat(SnapshotFile.resume(snapshot, NODE, OTHER, database, clock)).isTrue();
+
+    try (Replica node = open(snapshot, OTHER)) {
+      assertThat(node.loadProvisionalVersions().awaited().versions())
+          .isEqualTo(Map.of(NODE, RangeSet.of(3, 3), ANOTHER, RangeSet.of(1, 1)));
+    }
+  }
+
+  @Test
+  void ownWriteSurvivesRestoresOfABackupInWhichItIsProvisionalAndOfAnOlderOne() throws IOException {
+    mergeLaterWriteOfPeer("UPDATE t SET b = 'newer' WHERE id = 1");
+    SnapshotFile.removeActorId(snapshot, () -> false);
+    Path older = Files.copy(snapshot, directory.resolve("older.db"));
+    Path newer = directory.resolve("newer.db");
+    assertThat(SnapshotFile.resume(snapshot, NODE, OTHER, database, clock)).isTrue();
+    SnapshotFile.copy(snapshot, newer, () -> false);
+    SnapshotFile.removeActorId(newer, () -> false);
+
+    assertThat(SnapshotFile.resume(newer, NODE, new ActorId(0, 5), snapshot, clock)).isTrue();
+    assertThat(SnapshotFile.resume(older, NODE, new ActorId(0, 6), newer, clock)).isTrue();
+
+    assertConsistent(older);
+    try (Replica node = open(older, OTHER)) {
+      assertThat(rows(node)).endsWith("4laterlater");
+      assertThat(node.loadProvisionalVersions().listed(NODE)).isEqualTo(RangeSet.of(3, 3));
     }
   }
 
