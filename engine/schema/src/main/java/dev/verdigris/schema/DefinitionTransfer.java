@@ -128,9 +128,7 @@ final class DefinitionTransfer {
 
   /// The record of a rebuild can arrive before the version that has dropped the column.
   private boolean isOmittedByRebuild(String column, SchemaElement.Id target) {
-    return split.isDroppedAhead()
-        && to.elements().containsKey(target)
-        && !split.laterRebuilds().getLast().has(column);
+    return to.elements().containsKey(target) && split.isOmittedByLaterRebuild(column);
   }
 
   /// An index keeps its identity when it is created again, so the side that has dropped it more often is ahead.

@@ -28,6 +28,11 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("long")
 class SplitTableConvergenceTest {
   private static final int STEPS = 9;
+
+  // Seeds with rare histories, in which the nodes create heirs after a rebuild by release 0.7.0.
+  private static final long REUSES_NAME_OF_RENAMED_COLUMN = 1_074_407_164;
+  private static final long ADDS_COLUMN_AFTER_LAST_REBUILD = 1_542_370_451;
+
   private static final String TABLES =
       "SELECT name FROM sqlite_schema WHERE type = 'table' AND name NOT GLOB '*__vg_*'"
           + " AND name NOT GLOB 'verdigris_*' ORDER BY 1";
@@ -49,7 +54,9 @@ class SplitTableConvergenceTest {
   }
 
   static LongStream seeds() {
-    return LongStream.rangeClosed(1, Long.getLong("verdigris.schema.seeds", 40));
+    return LongStream.concat(
+        LongStream.of(REUSES_NAME_OF_RENAMED_COLUMN, ADDS_COLUMN_AFTER_LAST_REBUILD),
+        LongStream.rangeClosed(1, Long.getLong("verdigris.schema.seeds", 40)));
   }
 
   @ParameterizedTest
