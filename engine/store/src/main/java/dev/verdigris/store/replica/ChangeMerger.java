@@ -1,6 +1,7 @@
 package dev.verdigris.store.replica;
 
 import dev.verdigris.crr.Engine;
+import dev.verdigris.crr.merge.MergeAttemptException;
 import dev.verdigris.crr.merge.MergeRetryPolicy;
 import dev.verdigris.crr.reap.PushFilter;
 import dev.verdigris.crr.tables.ProtectedTable;
@@ -11,10 +12,14 @@ import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.ProvisionalState;
 import dev.verdigris.protocol.Effect;
+import dev.verdigris.schema.SchemaException;
+import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.RemoteResult;
+import dev.verdigris.store.SchemaResult;
 import dev.verdigris.versionvector.PendingVersionVector;
 import java.util.Collections;
 import java.util.List;
+import java.util.TreeMap;
 
 /// Merges the changesets of other nodes into a replica.
 public final class ChangeMerger {
@@ -22,6 +27,9 @@ public final class ChangeMerger {
   private final Engine engine;
   private final SchemaManager schema;
   private final ConstraintActions actions;
+
+  /// Whether the current batch has got as far as its schema changes.
+  private boolean isChangingSchema;
 
   ChangeMerger(
       TransactionManager transactions,
@@ -34,8 +42,8 @@ public final class ChangeMerger {
     this.actions = actions;
   }
 
-  /// Merges a batch, then applies the cluster schema changes and constraint actions that result
-  /// from it. A version that cannot be merged is parked and does not block the others.
+  /// Merges a batch together with the cluster schema changes that result from it, and then runs its
+  /// constraint actions. A version that cannot be merged is parked and does not block the others.
   public RemoteResult apply(List<Changeset> batch) {
     return apply(new Effect.Apply(batch));
   }
@@ -48,8 +56,9 @@ public final class ChangeMerger {
     }
     DbVersion localHead = transactions.localHead();
     Merged merged = merge(effect);
-    return applySchemaChanges(merged.result())
-        .and(actions.runAfterMerge(merged.versions(), localHead));
+    RemoteResult result =
+        merged.result().schema() == null ? applySchemaChanges(merged.result()) : merged.result();
+    return result.and(actions.runAfterMerge(merged.versions(), localHead));
   }
 
   /// Applies the cluster schema changes that follow from committed rows.
@@ -79,30 +88,60 @@ public final class ChangeMerger {
 
   private record Merged(RemoteResult result, List<SiteVersion> versions) {}
 
+  /// Readers must not see the rows of a DDL transaction under the previous schema, in which a replaced table
+  /// is empty. But a schema that cannot be applied must not stop replication, so the batch then commits alone.
   private Merged merge(Effect.Apply effect) {
+    isChangingSchema = false;
+    try {
+      return merge(effect, /* changesSchema= */ true);
+    } catch (SqliteException | SchemaException failure) {
+      if (!isChangingSchema || failure instanceof SqliteException sqlite && sqlite.isFatal()) {
+        throw failure;
+      }
+      return merge(effect, /* changesSchema= */ false);
+    }
+  }
+
+  private Merged merge(Effect.Apply effect, boolean changesSchema) {
     return transactions.runWithRetries(
         MergeRetryPolicy.optimistic(),
         retryPolicy -> {
-          engine.refresh();
-          List<Changeset> admitted =
-              PushFilter.apply(engine.sql(), engine.tables(), effect.batch(), effect.pushed());
           PendingVersionVector pending = transactions.versionVector().beginTransaction();
-          Engine.ApplyResult merged =
-              transactions.inMergeMode(() -> engine.apply(pending, admitted, retryPolicy));
-          schema.recordDroppedWrites(merged.touched());
-          engine.save(pending);
-          engine.saveEpochs(effect.epochs());
-          ProvisionalState provisional = effect.provisional();
-          if (provisional != null) {
-            ProvisionalVersionsTable.save(engine.sql(), provisional);
-          }
-          engine.gcMarks().checkAwaitedVersions();
-          transactions.recordMergedRows(merged);
+          Engine.ApplyResult merged = store(effect, pending, retryPolicy);
           boolean hasParked = engine.hasParked();
-          return new Merged(
-              RemoteResult.of(transactions.commit(pending), merged, hasParked),
-              merged.touched().versions());
+          List<SiteVersion> versions = merged.touched().versions();
+          if (!changesSchema || !schema.isClusterSchemaChangedBy(merged.touched().tables())) {
+            return new Merged(
+                RemoteResult.of(transactions.commit(pending), merged, hasParked), versions);
+          }
+          isChangingSchema = true;
+          SchemaResult applied = schema.applyClusterSchemaInMerge(pending, retryPolicy);
+          var updated = new TreeMap<>(transactions.commit(pending));
+          if (applied.commit() != null) {
+            updated.remove(transactions.actor()); // That commit reports the local version.
+          }
+          return new Merged(RemoteResult.of(updated, merged, hasParked).and(applied), versions);
         });
+  }
+
+  private Engine.ApplyResult store(
+      Effect.Apply effect, PendingVersionVector pending, MergeRetryPolicy retryPolicy)
+      throws MergeAttemptException {
+    engine.refresh();
+    List<Changeset> admitted =
+        PushFilter.apply(engine.sql(), engine.tables(), effect.batch(), effect.pushed());
+    Engine.ApplyResult merged =
+        transactions.inMergeMode(() -> engine.apply(pending, admitted, retryPolicy));
+    schema.recordDroppedWrites(merged.touched());
+    engine.save(pending);
+    engine.saveEpochs(effect.epochs());
+    ProvisionalState provisional = effect.provisional();
+    if (provisional != null) {
+      ProvisionalVersionsTable.save(engine.sql(), provisional);
+    }
+    engine.gcMarks().checkAwaitedVersions();
+    transactions.recordMergedRows(merged);
+    return merged;
   }
 
   /// Tries again to merge the parked versions.

@@ -1,6 +1,7 @@
 package dev.verdigris.store.replica;
 
 import dev.verdigris.crr.Engine;
+import dev.verdigris.crr.merge.MergeAttemptException;
 import dev.verdigris.crr.merge.MergeRetryPolicy;
 import dev.verdigris.crr.merge.MergedRows;
 import dev.verdigris.crr.tables.ProtectedTable;
@@ -18,7 +19,6 @@ import dev.verdigris.store.RemoteResult;
 import dev.verdigris.store.SchemaResult;
 import dev.verdigris.store.connection.ClientSqlAuthorizer;
 import dev.verdigris.versionvector.PendingVersionVector;
-import dev.verdigris.versionvector.VersionVector;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -93,6 +93,12 @@ public final class SchemaManager {
     return changeTables(() -> reconcileClusterSchema(filesChanged));
   }
 
+  /// Like [#applyClusterSchema], within the transaction of a merge.
+  SchemaResult applyClusterSchemaInMerge(PendingVersionVector pending, MergeRetryPolicy retryPolicy)
+      throws MergeAttemptException {
+    return changeTablesInTransaction(() -> reconcileClusterSchema(false), pending, retryPolicy);
+  }
+
   private SchemaChange.Outcome reconcileClusterSchema(boolean filesChanged) {
     ClusterSchema cluster = clusterSchema();
     SchemaChange.Outcome outcome = cluster.reconcile(filesChanged);
@@ -150,33 +156,39 @@ public final class SchemaManager {
     return transactions.runWithRetries(
         MergeRetryPolicy.withSavepoints(),
         retryPolicy -> {
-          VersionVector versionVector = transactions.versionVector();
-          DbVersion version = versionVector.get(transactions.actor()).head().next();
-          engine.refresh();
-          engine.sql().enforceForeignKeys(false); // Foreign keys would prevent table rebuilds.
-          SchemaChange.Outcome outcome;
-          engine.beginCapture(version);
-          engine.writeClocksImmediately();
-          try {
-            outcome = change.get();
-          } finally {
-            engine.endCapture();
-          }
-          engine.refresh();
-          engine.recheckForeignKeys(outcome.changed());
-          engine.reconcileTriggers();
-          // Cached statements were compiled for the old tables.
-          transactions.connection().clearStatementCache();
-          PendingVersionVector pending = versionVector.beginTransaction();
-          Commit commit = transactions.recordVersion(pending, version, true);
-          Engine.ApplyResult merged =
-              transactions.inMergeMode(() -> engine.retryParked(retryPolicy));
-          transactions.recordMergedRows(merged);
-          transactions.recordSchemaChange();
-          boolean hasParked = engine.hasParked();
+          PendingVersionVector pending = transactions.versionVector().beginTransaction();
+          SchemaResult result = changeTablesInTransaction(change, pending, retryPolicy);
           transactions.commit(pending);
-          return new SchemaResult(
-              outcome, commit, RemoteResult.of(Collections.emptySortedMap(), merged, hasParked));
+          return result;
         });
+  }
+
+  private SchemaResult changeTablesInTransaction(
+      Supplier<SchemaChange.Outcome> change,
+      PendingVersionVector pending,
+      MergeRetryPolicy retryPolicy)
+      throws MergeAttemptException {
+    DbVersion version = pending.get(transactions.actor()).head().next();
+    engine.refresh();
+    engine.sql().enforceForeignKeys(false); // Foreign keys would prevent table rebuilds.
+    SchemaChange.Outcome outcome;
+    engine.beginCapture(version);
+    engine.writeClocksImmediately();
+    try {
+      outcome = change.get();
+    } finally {
+      engine.endCapture();
+    }
+    engine.refresh();
+    engine.recheckForeignKeys(outcome.changed());
+    engine.reconcileTriggers();
+    // Cached statements were compiled for the old tables.
+    transactions.connection().clearStatementCache();
+    Commit commit = transactions.recordVersion(pending, version, true);
+    Engine.ApplyResult merged = transactions.inMergeMode(() -> engine.retryParked(retryPolicy));
+    transactions.recordMergedRows(merged);
+    transactions.recordSchemaChange();
+    return new SchemaResult(
+        outcome, commit, RemoteResult.of(Collections.emptySortedMap(), merged, engine.hasParked()));
   }
 }
