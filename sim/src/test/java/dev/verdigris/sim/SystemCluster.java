@@ -150,6 +150,13 @@ public final class SystemCluster implements AutoCloseable {
     return hosts().stream().flatMap(host -> connect(host).stream()).toList();
   }
 
+  /// Returns the nodes that run, including those that are stopping.
+  public List<Endpoint> runningNodes() {
+    return hosts().stream()
+        .flatMap(host -> Optional.ofNullable(observer.endpointOf(world.hosts.get(host))).stream())
+        .toList();
+  }
+
   public boolean canAddHost() {
     return world.hosts.size() < settings.hosts() + JOINS_MAX;
   }

@@ -161,6 +161,6 @@ final class Clients {
   }
 
   void pollDiscardedWrites() {
-    cluster.nodes().forEach(discarded::poll);
+    cluster.runningNodes().forEach(discarded::poll);
   }
 }
