@@ -77,8 +77,8 @@ public final class ClusterSchema {
   }
 
   /// Returns whether [#reconcile] must run again once the engine [awaits no dependencies][Engine#awaitsDependencies].
-  public boolean hasDeferredMove() {
-    return splitTables.hasDeferredMove();
+  public boolean hasDeferredTransfer() {
+    return splitTables.hasDeferredTransfer();
   }
 
   /// Records the writes that the drops among some merged rows discard. Call it before [#reconcile].

@@ -11,7 +11,6 @@ import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.ToLongBiFunction;
-import java.util.stream.IntStream;
 
 /// Finds the heir's identity of each column of a [split table][Split]. A column of the heir may have
 /// been dropped since.
@@ -70,13 +69,13 @@ final class ColumnPairs {
   }
 
   /// Pairs the columns of a table whose rebuild release 0.7.0 has run, which kept no record of them.
-  /// Where a name was reused, the columns that have had the same rename are paired first, and then those
+  /// Where a name was reused, the columns that have had the same first rename are paired first, and then those
   /// with the fewest possible partners.
   private void pairByNames() {
     List<String> sources =
         from.columnsOldestFirst().stream().filter(source -> !isOverridden(source)).toList();
     List<String> targets = to.columnsOldestFirst();
-    pair(sources, targets, this::haveSharedARename);
+    pair(sources, targets, this::haveSameFirstRename);
     Function<String, List<String>> partners =
         source ->
             targets.stream()
@@ -105,11 +104,10 @@ final class ColumnPairs {
     return !Collections.disjoint(namesOf(from, source), namesOf(to, target));
   }
 
-  private boolean haveSharedARename(String source, String target) {
+  private boolean haveSameFirstRename(String source, String target) {
     List<String> ofSource = namesOf(from, source);
-    List<String> ofTarget = namesOf(to, target);
-    return IntStream.range(1, ofSource.size())
-        .anyMatch(i -> Collections.indexOfSubList(ofTarget, ofSource.subList(i - 1, i + 1)) >= 0);
+    return ofSource.size() > 1
+        && Collections.indexOfSubList(namesOf(to, target), ofSource.subList(0, 2)) == 0;
   }
 
   private static List<String> namesOf(ClusterNames.Rows table, String column) {

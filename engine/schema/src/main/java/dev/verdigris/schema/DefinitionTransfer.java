@@ -54,7 +54,7 @@ final class DefinitionTransfer {
 
   /// Returns whether it has changed the cluster schema.
   boolean run() {
-    if (!split.isComparable() || finder.lacksEarlierRebuild(split)) {
+    if (!split.isComparable()) {
       return false;
     }
     from.columnsOldestFirst().stream().filter(this::isMissing).forEach(this::chooseIdentity);
@@ -116,7 +116,7 @@ final class DefinitionTransfer {
       return;
     }
     SchemaElement.Id target = SchemaElement.Id.column(identity);
-    if (isRemoved(source) || isOmittedByRebuild(source.name(), target)) {
+    if (isRemoved(source)) {
       schemaTable.recordDroppedWrites(split, source, target, naming);
       schemaTable.drop(translate(row.element()), elements);
       markRemoved(target, 1);
@@ -124,11 +124,6 @@ final class DefinitionTransfer {
       transferName(source, target);
       transferDefinition(row, target);
     }
-  }
-
-  /// The record of a rebuild can arrive before the version that has dropped the column.
-  private boolean isOmittedByRebuild(String column, SchemaElement.Id target) {
-    return to.elements().containsKey(target) && split.isOmittedByLaterRebuild(column);
   }
 
   /// An index keeps its identity when it is created again, so the side that has dropped it more often is ahead.

@@ -84,8 +84,11 @@ final class LossFinder {
         : Stream.of(new Rebuild(relation.other(), relation.table(), false), asOriginal);
   }
 
+  /// The record of a rebuild has the form of a rename of its copy to the initial name, which does not count.
   private boolean isRenamed(String identity) {
-    return naming.rows(identity).renames().containsKey(SchemaElement.Id.TABLE);
+    ClusterNames.Rows rows = naming.rows(identity);
+    return rows.pastNames().containsKey(SchemaElement.Id.TABLE)
+        || rows.namesOf(SchemaElement.Id.TABLE, Identities.initialName(identity)).size() > 1;
   }
 
   /// Returns whether some node has let the copy replace a table.

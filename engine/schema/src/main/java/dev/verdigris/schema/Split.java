@@ -42,15 +42,6 @@ record Split(
     return !isHeirAhead() && !laterRebuilds.isEmpty();
   }
 
-  /// Returns whether the dropped identity had a column after one rebuild, and not after its last. A column
-  /// that no record lists may have been added since.
-  boolean isOmittedByLaterRebuild(String column) {
-    return isDroppedAhead()
-        && !laterRebuilds.getLast().has(column)
-        && (base != null && base.ofDropped().has(column)
-            || laterRebuilds.stream().anyMatch(rebuild -> rebuild.has(column)));
-  }
-
   /// Tests the copy of one of the dropped identity's rebuilds.
   boolean isBaseOrLater(String copy) {
     return base == null

@@ -135,11 +135,6 @@ final class SplitFinder {
     return names.size() == 1 ? names : names.subList(1, names.size());
   }
 
-  /// Returns whether the dropped identity may show definitions that are older than its recorded rebuilds.
-  boolean lacksEarlierRebuild(Split split) {
-    return lineage.lacksEarlierRebuild(split.dropped());
-  }
-
   /// Returns whether a rebuild has given a name to some identity of a table, to leave its own to the copy.
   boolean isTemporaryName(String identity, String name) {
     Set<String> identities = reachable(identity, links(Kind.COPIED_TO, Kind.HEIR_OF), true);
@@ -252,7 +247,7 @@ final class SplitFinder {
     Set<String> relatives = replacements().relatives(recorded.getFirst());
     if (recorded.size() > 1 && recorded.stream().skip(1).noneMatch(relatives::contains)) {
       relatives.stream()
-          .filter(tables::isLive)
+          .filter(relative -> tables.isLive(relative) && !isCreatedAsHeir(relative))
           .sorted()
           .findFirst()
           .ifPresent(live -> found.put(recorded.getLast(), live));

@@ -30,7 +30,7 @@ final class SplitTables {
   private final Predicate<String> isFileDefined;
   private final TableMaterializer materializer;
   private final DroppedDefinitions droppedDefinitions;
-  private boolean hasDeferredMove;
+  private boolean hasDeferredTransfer;
 
   SplitTables(
       Engine engine,
@@ -92,6 +92,12 @@ final class SplitTables {
     ClusterElements elements = before;
     SplitFinder finder = findSplits(elements);
     List<Split> splits = finder.splits();
+    // Sync delivers versions in any order, and a later migration must not be repeated before an
+    // earlier one.
+    if (!splits.isEmpty() && engine.awaitsDependencies()) {
+      hasDeferredTransfer = true;
+      return;
+    }
     for (int i = 0; i < 2 * splits.size(); i++) {
       Split split = splits.get(i % splits.size());
       if (new DefinitionTransfer(schemaTable, lineageTable, finder, elements, split).run()) {
@@ -167,7 +173,7 @@ final class SplitTables {
       }
       // A row that this node moves wins as a whole, so it must have all its cells.
       if (engine.awaitsDependencies()) {
-        hasDeferredMove = true;
+        hasDeferredTransfer = true;
       } else if (tryMoveRows(split, heir, elements)) {
         changed.add(heir);
       }
@@ -175,8 +181,8 @@ final class SplitTables {
     return changed;
   }
 
-  boolean hasDeferredMove() {
-    return hasDeferredMove;
+  boolean hasDeferredTransfer() {
+    return hasDeferredTransfer;
   }
 
   private boolean hasRowsFor(Split split, String heir, ClusterElements elements) {

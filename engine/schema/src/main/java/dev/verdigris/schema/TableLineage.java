@@ -184,13 +184,6 @@ final class TableLineage {
     return records;
   }
 
-  /// Returns whether the record of a rebuild has arrived before that of an earlier one.
-  boolean lacksEarlierRebuild(String identity) {
-    Map<String, Copy> records = recordsOf(identity);
-    return records.values().stream()
-        .anyMatch(copy -> copy.previous() != null && !records.containsKey(copy.previous()));
-  }
-
   boolean isHeirOf(String heir, String dropped) {
     return ofKinds(Kind.HEIR_OF)
         .anyMatch(relation -> relation.table().equals(heir) && relation.other().equals(dropped));

@@ -67,7 +67,8 @@ public final class ChangeMerger {
     if (ProtectedTable.isInShadowStorage(engine.tables())) { // after a repair
       result = result.and(schema.createProtectedTable());
     }
-    if (schema.isClusterSchemaChangedBy(result.touched().tables()) || schema.isDeferredMoveDue()) {
+    if (schema.isClusterSchemaChangedBy(result.touched().tables())
+        || schema.isDeferredTransferDue()) {
       result = result.and(schema.applyClusterSchema(false));
     }
     return result;

@@ -32,7 +32,7 @@ public final class SchemaManager {
   private final Engine engine;
   private final ClientSqlAuthorizer authorizer;
   private boolean usesClusterSchema;
-  private boolean hasDeferredMove;
+  private boolean hasDeferredTransfer;
 
   SchemaManager(TransactionManager transactions, Engine engine, ClientSqlAuthorizer authorizer) {
     this.transactions = transactions;
@@ -102,13 +102,13 @@ public final class SchemaManager {
   private SchemaChange.Outcome reconcileClusterSchema(boolean filesChanged) {
     ClusterSchema cluster = clusterSchema();
     SchemaChange.Outcome outcome = cluster.reconcile(filesChanged);
-    hasDeferredMove = cluster.hasDeferredMove();
+    hasDeferredTransfer = cluster.hasDeferredTransfer();
     return outcome;
   }
 
-  /// Returns whether the rows of a split table have waited for a sync that has now ended.
-  boolean isDeferredMoveDue() {
-    return hasDeferredMove && !engine.awaitsDependencies();
+  /// Returns whether the DDL or rows of a split table have waited for a sync that has now ended.
+  boolean isDeferredTransferDue() {
+    return hasDeferredTransfer && !engine.awaitsDependencies();
   }
 
   private ClusterSchema clusterSchema() {

@@ -8,7 +8,9 @@ import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
+import dev.verdigris.model.Dependencies;
 import dev.verdigris.model.PartialVersion;
+import dev.verdigris.model.ProvisionalState;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.VersionRange;
 import dev.verdigris.protocol.Effect;
@@ -46,6 +48,19 @@ final class Peers {
                       changesets::add));
         });
     to.apply(changesets);
+  }
+
+  /// Applies changesets one by one. As in a sync, each awaits the earlier versions of its writer. A broadcast
+  /// never delivers DDL before those.
+  static void applyAsFromSync(Replica to, List<Changeset> changesets) {
+    var awaited = new TreeMap<ActorId, RangeSet>();
+    for (Changeset changeset : changesets) {
+      if (changeset instanceof Changeset.Full full) {
+        awaited.merge(full.actor(), RangeSet.of(1, full.version().value()), RangeSet::plus);
+      }
+      var provisional = new ProvisionalState(Dependencies.of(awaited), Dependencies.NONE);
+      to.apply(new Effect.Apply(List.of(changeset), List.of(), RangeSet.EMPTY, provisional));
+    }
   }
 
   /// Has a stale replica compare its keys with a peer.

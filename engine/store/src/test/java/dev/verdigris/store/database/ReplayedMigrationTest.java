@@ -409,7 +409,7 @@ class ReplayedMigrationTest {
     var replay = new ArrayList<>(migrate(b, MigrationUnit.MIGRATION, history));
     replay.remove(2);
 
-    a.apply(replay);
+    Peers.applyAsFromSync(a, replay);
 
     assertOnAll("SELECT type FROM pragma_table_info('t') WHERE name = 'name'", "TEXT");
   }

@@ -29,9 +29,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 class SplitTableConvergenceTest {
   private static final int STEPS = 9;
 
-  // Seeds with rare histories, in which the nodes create heirs after a rebuild by release 0.7.0.
-  private static final long REUSES_NAME_OF_RENAMED_COLUMN = 1_074_407_164;
-  private static final long ADDS_COLUMN_AFTER_LAST_REBUILD = 1_542_370_451;
+  /// Seeds with rare histories, which reuse the names of columns or make a table look lost.
+  private static final long[] RARE_SEEDS = {
+    293, 1_074_407_164, 1_542_370_451, 508_971_555, 1_080_882_564, 2_114_213_941
+  };
 
   private static final String TABLES =
       "SELECT name FROM sqlite_schema WHERE type = 'table' AND name NOT GLOB '*__vg_*'"
@@ -55,7 +56,7 @@ class SplitTableConvergenceTest {
 
   static LongStream seeds() {
     return LongStream.concat(
-        LongStream.of(REUSES_NAME_OF_RENAMED_COLUMN, ADDS_COLUMN_AFTER_LAST_REBUILD),
+        LongStream.of(RARE_SEEDS),
         LongStream.rangeClosed(1, Long.getLong("verdigris.schema.seeds", 40)));
   }
 
@@ -89,10 +90,9 @@ class SplitTableConvergenceTest {
       versions.addAll(run(node, insertion(id, history.get(ends.get(id) - 1))));
     }
 
-    // A dropped index can remain if a later rebuild overtakes its drop.
     boolean isOrdered = random.nextBoolean();
     for (Replica node : group.all()) {
-      deliveryOrder(versions, isOrdered, random).forEach(version -> node.apply(List.of(version)));
+      Peers.applyAsFromSync(node, deliveryOrder(versions, isOrdered, random));
     }
     group.syncAll();
     group.open();
@@ -109,8 +109,6 @@ class SplitTableConvergenceTest {
           .isEqualTo(expected.getFirst());
       if (!hasOldTable) {
         assertThat(text(node, TABLES)).as(log::toString).isEqualTo(last.table());
-      }
-      if (!hasOldTable && isOrdered) {
         assertThat(text(node, INDEXES.formatted(last.table())))
             .as(log::toString)
             .isEqualTo(expected.getLast());
