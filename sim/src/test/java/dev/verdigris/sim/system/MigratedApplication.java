@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// An application with a history of migrations. At its start on a host, it runs those that the replicated table
 /// `migrations` does not list there, which on a new host can be all of them. It then writes its table.
@@ -48,6 +49,11 @@ final class MigratedApplication {
   /// Two transactions of a rebuild, between which no table has the name.
   private record Vacancy(Write begin, Write end) {}
 
+  /// A rebuild's write of a placeholder to the copy of the table.
+  ///
+  /// @param value what the placeholder stood for
+  private record CopiedPlaceholder(Write write, String key, @Nullable String value) {}
+
   private final Clients clients;
   private final List<Migration> history;
   private final List<Batching> batchings;
@@ -68,6 +74,7 @@ final class MigratedApplication {
   private final Set<Write> ofReplacedDatabases = new HashSet<>();
 
   private final List<Vacancy> vacancies = new ArrayList<>();
+  private final List<CopiedPlaceholder> copiedPlaceholders = new ArrayList<>();
 
   private final int pastMigrations;
   private int released;
@@ -128,7 +135,7 @@ final class MigratedApplication {
   private boolean run(Endpoint node, List<Migration> migrations, Batching batching) {
     int from = migrations.getFirst().number() - 1;
     Rows before = from == 0 ? Rows.none() : read(node, tableOf(from));
-    boolean hasPlaceholders = !node.query(conflictsQuery(from)).isEmpty();
+    List<String> placeholderKeys = node.texts(conflictsQuery(from));
     var statements = new ArrayList<>(List.of(CREATE_LIST));
     for (Migration migration : migrations) {
       statements.addAll(migration.statements());
@@ -163,7 +170,7 @@ final class MigratedApplication {
       mayDiscard |= !result.response().notices().isEmpty();
     }
     if (last != null) {
-      record(new Run(last, succeeded, hasCopied), migrations, before, mayDiscard, hasPlaceholders);
+      record(new Run(last, succeeded, hasCopied), migrations, before, mayDiscard, placeholderKeys);
     }
     return succeeded;
   }
@@ -171,7 +178,7 @@ final class MigratedApplication {
   private String conflictsQuery(int version) {
     return version == 0 || !isUnique(tableOf(version).columns().get(Migration.PHONE))
         ? "SELECT 1 WHERE false"
-        : "SELECT 1 FROM verdigris_conflicts WHERE table_name = '%s'"
+        : "SELECT key FROM verdigris_conflicts WHERE table_name = '%s'"
             .formatted(tableOf(version).name());
   }
 
@@ -180,13 +187,13 @@ final class MigratedApplication {
       List<Migration> migrations,
       Rows before,
       boolean mayDiscard,
-      boolean hasPlaceholders) {
+      List<String> placeholderKeys) {
     for (Migration migration : migrations) {
       List<Run> earlier = runs.computeIfAbsent(migration.number(), _ -> new ArrayList<>());
       if (migration.isRebuild()) {
         lastReplacement = Math.max(lastReplacement, mayDiscard ? migration.number() : 0);
         reachIf(!earlier.isEmpty(), RareState.REBUILD_REPEATED);
-        reachIf(hasPlaceholders, RareState.PLACEHOLDER_REBUILT);
+        reachIf(!placeholderKeys.isEmpty(), RareState.PLACEHOLDER_REBUILT);
       }
       earlier.add(run);
     }
@@ -198,6 +205,9 @@ final class MigratedApplication {
         && migrations.stream().anyMatch(Migration::isRebuild)) {
       versionOfWrite.put(run.last, last.number());
       historyOf(last.result()).recordCopy(run.last, before);
+      for (String key : placeholderKeys) {
+        copiedPlaceholders.add(new CopiedPlaceholder(run.last, key, before.row(key).get("phone")));
+      }
     }
   }
 
@@ -293,7 +303,19 @@ final class MigratedApplication {
   private boolean isRequired(TableHistory.CellWrite cell, Rows shown) {
     return cell.write().mustSurvive()
         && versionOfWrite.getOrDefault(cell.write(), 0) >= lastReplacement
-        && !(shown.byKey().containsKey(cell.key()) && isListedAsLost(cell));
+        && !(shown.byKey().containsKey(cell.key()) && isListedAsLost(cell))
+        && !mayHaveLostToPlaceholder(cell, shown);
+  }
+
+  /// A copied placeholder is an ordinary write, which can win against any that has not replaced it.
+  private boolean mayHaveLostToPlaceholder(TableHistory.CellWrite cell, Rows shown) {
+    return cell.column().equals("phone")
+        && shown.byKey().containsKey(cell.key())
+        && shown.row(cell.key()).get("phone") == null
+        && copiedPlaceholders.stream()
+            .filter(copied -> copied.key.equals(cell.key()))
+            .filter(copied -> clients.discarded.hasLostInRebuild(copied.key, copied.value))
+            .anyMatch(copied -> !cell.replaced().get(copied.write.id));
   }
 
   /// A rebuild may lose a listed value of a row that it keeps: one for which a placeholder stood, or one whose
