@@ -29,7 +29,9 @@ class MissedSmallChangesTest {
   private static final Duration DOWNTIME = Duration.ofSeconds(10);
   private static final Duration DELAY_MAX = Duration.ofSeconds(5);
 
+  @SuppressWarnings("NullAway.Init") // Each test starts it.
   private SimCluster cluster;
+
   private boolean losesSmallChanges;
   private int services;
   private int lots;
