@@ -18,7 +18,8 @@ class Certificate:
 def generate_certificate(directory: Path) -> Certificate:
     """Returns a certificate for 127.0.0.1 and `localhost`, from a new CA."""
     common = "openssl req -x509 -nodes -days 2 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1"
-    ca = "-subj /CN=test-ca -keyout ca.key -out ca.pem"
+    # Python verifies strictly, and so rejects a CA without a key usage.
+    ca = "-subj /CN=test-ca -keyout ca.key -out ca.pem -addext keyUsage=critical,keyCertSign"
     server = (
         "-subj /CN=localhost -keyout server.key -out server.pem -CA ca.pem -CAkey ca.key"
         " -addext subjectAltName=IP:127.0.0.1,DNS:localhost"
