@@ -58,8 +58,8 @@ public interface Replication {
   /// Returns the recent writes by source. The store counts only those of its own clients.
   WriteRates writeRates();
 
-  /// Waits for the merge that is running, if any. A merge commits its rows first, and then the schema
-  /// changes that follow from them.
+  /// Waits for the merge that is running, if any. A merge can commit further transactions after its rows:
+  /// constraint actions, and schema changes that had to wait.
   void awaitRunningMerge();
 
   /// Returns the actors of which changes may still be stored, in contrast to mere version numbers.
