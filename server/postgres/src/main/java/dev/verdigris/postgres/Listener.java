@@ -212,10 +212,10 @@ final class Listener implements AutoCloseable {
       case StartupHandshake.Disconnected _ -> {}
       case Cancel(var wire, int session, int secret) -> {
         backends.cancel(session, secret);
-        wire.socket().close(); // closes TLS cleanly, if it is used
+        wire.close();
       }
       case StartupRequest client -> {
-        try (Socket _ = client.wire().socket()) { // closes TLS cleanly, if it is used
+        try (var _ = client.wire()) {
           serve(client, settings, socket, loginTimer);
         }
       }

@@ -213,7 +213,7 @@ public final class BackendHandle {
   }
 
   private void sendErrorAndClose(PgException reason) {
-    try (Socket _ = wire.socket()) { // closes TLS cleanly, if it is used
+    try (wire) {
       ErrorResponseWriter.error(wire.out(), reason);
       wire.out().flush();
     } catch (IOException _) {

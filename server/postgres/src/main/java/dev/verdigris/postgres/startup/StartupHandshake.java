@@ -4,6 +4,7 @@ import dev.verdigris.postgres.wire.MessageReader;
 import dev.verdigris.postgres.wire.MessageWriter;
 import dev.verdigris.postgres.wire.ProtocolViolationException;
 import java.io.ByteArrayInputStream;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.SequenceInputStream;
@@ -63,12 +64,24 @@ public final class StartupHandshake {
   public record Disconnected() implements Outcome {}
 
   /// A socket with its message reader and writer.
-  public record Wire(Socket socket, MessageReader in, MessageWriter out) {
+  public record Wire(Socket socket, MessageReader in, MessageWriter out)
+      implements Closeable {
     static Wire of(Socket socket) throws IOException {
       return new Wire(
           socket,
           new MessageReader(socket.getInputStream()),
           new MessageWriter(socket.getOutputStream()));
+    }
+
+    /// Closes the socket. With TLS 1.3, [SSLSocket#close] alone sends the alert `user_canceled` before
+    /// `close_notify`, and some clients, such as asyncpg, then report a truncated connection.
+    @Override
+    public void close() throws IOException {
+      try (socket) {
+        if (socket instanceof SSLSocket && !socket.isClosed()) {
+          socket.shutdownOutput();
+        }
+      }
     }
   }
 
