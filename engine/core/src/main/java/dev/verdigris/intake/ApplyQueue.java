@@ -12,6 +12,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The queue of changesets to apply. Small pushed changes overtake a backlog of others. It also tracks which sequence numbers of which versions
@@ -82,19 +83,9 @@ final class ApplyQueue {
             .containsAll(full.seqs().first().value(), full.seqs().last().value());
   }
 
-  /// Returns the versions of an actor that a single queued or applying changeset has whole.
-  RangeSet wholeVersionsOf(ActorId actor, List<Item> applying) {
-    RangeSet versions = RangeSet.EMPTY;
-    for (Collection<Item> items : List.of(applying, small, bulk, synced)) {
-      for (Item item : items) {
-        if (item.changeset() instanceof Changeset.Full full
-            && full.actor().equals(actor)
-            && full.coversWholeTransaction()) {
-          versions = versions.plus(full.version().value(), full.version().value());
-        }
-      }
-    }
-    return versions;
+  /// Returns the queued items and the given ones.
+  List<Item> itemsAnd(List<Item> others) {
+    return Stream.of(others, small, bulk, synced).flatMap(Collection::stream).toList();
   }
 
   void add(Changeset changeset, @Nullable SyncId session, boolean isBulk) {

@@ -116,7 +116,7 @@ public final class Intake {
           : PushResult.DUPLICATE;
     }
     boolean changesSchema = changeset.changesSchema();
-    if (changesSchema && !hasAllBefore(changeset)) {
+    if (changesSchema && !hasAllBefore(changeset, queue.itemsAnd(applying))) {
       hasLeftToSync = true;
       return first ? PushResult.FIRST_SEEN : PushResult.DUPLICATE;
     }
@@ -137,15 +137,48 @@ public final class Intake {
 
   /// DDL must not overtake its writer's earlier versions. A migration's `DROP TABLE` would otherwise arrive before
   /// the copy of that table, which may be lost with the writer.
-  private boolean hasAllBefore(Changeset.Full changeset) {
+  ///
+  /// @param pending the items that count as stored
+  private boolean hasAllBefore(Changeset.Full changeset, List<ApplyQueue.Item> pending) {
     long previous = changeset.version().value() - 1;
     if (previous == 0) {
       return true;
     }
     RangeSet missing =
         RangeSet.of(1, previous).minus(versions.get(changeset.actor()).completeVersions());
-    return missing.isEmpty()
-        || queue.wholeVersionsOf(changeset.actor(), applying).containsAll(missing);
+    return missing.isEmpty() || wholeVersionsOf(changeset.actor(), pending).containsAll(missing);
+  }
+
+  /// Returns the versions of an actor that a single item has whole.
+  private static RangeSet wholeVersionsOf(ActorId actor, List<ApplyQueue.Item> items) {
+    RangeSet whole = RangeSet.EMPTY;
+    for (ApplyQueue.Item item : items) {
+      if (item.changeset() instanceof Changeset.Full full
+          && full.actor().equals(actor)
+          && full.coversWholeTransaction()) {
+        whole = whole.plus(full.version().value(), full.version().value());
+      }
+    }
+    return whole;
+  }
+
+  /// Checks the order of pushed DDL again. Since it was queued, an earlier version may have been dropped or passed
+  /// over, or its batch may have failed.
+  private List<ApplyQueue.Item> takeBatch() {
+    List<ApplyQueue.Item> taken = queue.takeBatch(config);
+    var batch = new ArrayList<ApplyQueue.Item>(taken.size());
+    for (ApplyQueue.Item item : taken) {
+      if (item.session() == null
+          && item.changeset() instanceof Changeset.Full full
+          && full.changesSchema()
+          && !hasAllBefore(full, taken)) {
+        queue.untrack(item);
+        hasLeftToSync = true;
+      } else {
+        batch.add(item);
+      }
+    }
+    return batch;
   }
 
   /// Returns whether a pushed changeset has been left to sync since the last call.
@@ -257,7 +290,7 @@ public final class Intake {
     }
     if (!isApplying && (needsBatch || hasDueChangesets())) {
       isApplying = true;
-      applying = queue.isEmpty() ? List.of() : queue.takeBatch(config);
+      applying = queue.isEmpty() ? List.of() : takeBatch();
       var batch = new ArrayList<Changeset>(applying.size());
       for (ApplyQueue.Item item : applying) {
         batch.add(item.changeset());

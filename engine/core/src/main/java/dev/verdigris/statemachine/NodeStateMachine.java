@@ -304,6 +304,9 @@ public final class NodeStateMachine {
         intake.endBatch();
       }
       intake.flush(needsBatch, out);
+      if (intake.takeLeftToSync()) {
+        syncClient.scheduleEarlyRound(now, out);
+      }
       broadcast.flush(endsBatches, now, out);
       waits.flush(out);
     }
@@ -362,9 +365,6 @@ public final class NodeStateMachine {
         case REQUEUED -> broadcast.onSeen(rumor.changeset());
         case DUPLICATE -> broadcast.onDuplicate(rumor, push.sender(), isBatched, now);
       }
-    }
-    if (intake.takeLeftToSync()) {
-      syncClient.scheduleEarlyRound(now, out);
     }
     for (RumorId id : push.advertised()) {
       if (intake.isUnseen(id)) {

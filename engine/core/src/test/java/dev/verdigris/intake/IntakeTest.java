@@ -73,14 +73,50 @@ class IntakeTest {
     versionVector.publish(pending).forEach(view::update);
   }
 
+  private static Changeset.Full schemaChange(long version) {
+    var key = PackedKey.pack(List.of(SqlValue.of(1)));
+    var row = new Change(Changeset.SCHEMA_TABLE, key, "definition", SqlValue.of(1), 1, 1, Seq.ZERO);
+    return new Changeset.Full(
+        A,
+        new DbVersion(version),
+        List.of(row),
+        SeqRange.upTo(Seq.ZERO),
+        Seq.ZERO,
+        new Timestamp(1));
+  }
+
+  @Test
+  void schemaChangeIsLeftToSyncIfAFullQueueHasDroppedAnEarlierVersion() {
+    Intake intake = intake(2, 100);
+    push(intake, schemaChange(1));
+    push(intake, schemaChange(2));
+    push(intake, completeVersion(actor(2), 1));
+
+    assertThat(flush(intake)).containsExactly(completeVersion(actor(2), 1));
+    assertThat(intake.takeLeftToSync()).isTrue();
+  }
+
+  @Test
+  void schemaChangeIsLeftToSyncIfTheBatchOfAnEarlierVersionHasFailed() {
+    Intake intake = intake(100, 100);
+    push(intake, schemaChange(1));
+    flush(intake);
+    push(intake, schemaChange(2));
+    intake.onBatchFinished(true);
+
+    assertThat(flush(intake)).isEmpty();
+    assertThat(intake.takeLeftToSync()).isTrue();
+
+    intake.onBatchFinished(false);
+    push(intake, schemaChange(1));
+    assertThat(push(intake, schemaChange(2))).isEqualTo(PushResult.REQUEUED);
+    assertThat(flush(intake)).containsExactly(schemaChange(1), schemaChange(2));
+  }
+
   @Test
   void schemaChangeIsRelayedButNotAppliedBeforeItsWritersEarlierVersions() {
     Intake intake = intake(100, 100);
-    var key = PackedKey.pack(List.of(SqlValue.of(1)));
-    var row = new Change(Changeset.SCHEMA_TABLE, key, "definition", SqlValue.of(1), 1, 1, Seq.ZERO);
-    var drop =
-        new Changeset.Full(
-            A, new DbVersion(2), List.of(row), SeqRange.upTo(Seq.ZERO), Seq.ZERO, new Timestamp(1));
+    Changeset.Full drop = schemaChange(2);
 
     assertThat(push(intake, drop)).isEqualTo(Intake.PushResult.FIRST_SEEN);
     assertThat(flush(intake)).isEmpty();

@@ -5,11 +5,14 @@ import dev.verdigris.crr.tables.ClockRow;
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.crr.tables.Tables;
+import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Change;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.verify.InitialLengths;
 import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
 import java.util.List;
 
 /// Keeps a broadcast from bringing back a row whose tombstone this node may have collected. Unlike a sync
@@ -17,7 +20,8 @@ import java.util.List;
 public final class PushFilter {
   private PushFilter() {}
 
-  /// Returns a batch without the pushed changesets that update such a row.
+  /// Returns a batch without the pushed changesets that update such a row, and without the pushed DDL that would
+  /// overtake them.
   ///
   /// @param pushed positions in `batch`
   public static List<Changeset> apply(
@@ -25,11 +29,27 @@ public final class PushFilter {
     if (pushed.isEmpty() || tables.knownLengths().equals(InitialLengths.NONE)) {
       return batch;
     }
+    var reviving = new BitSet();
+    var firstOmitted = new HashMap<ActorId, Long>();
+    for (int i = 0; i < batch.size(); i++) {
+      if (pushed.contains(i)
+          && batch.get(i) instanceof Changeset.Full full
+          && mayRevive(sql, tables, full)) {
+        reviving.set(i);
+        firstOmitted.merge(full.actor(), full.version().value(), Math::min);
+      }
+    }
+    if (reviving.isEmpty()) {
+      return batch;
+    }
     var kept = new ArrayList<Changeset>(batch.size());
     for (int i = 0; i < batch.size(); i++) {
-      if (!(pushed.contains(i)
-          && batch.get(i) instanceof Changeset.Full full
-          && mayRevive(sql, tables, full))) {
+      boolean isOvertakingDdl =
+          pushed.contains(i)
+              && batch.get(i) instanceof Changeset.Full full
+              && full.version().value() > firstOmitted.getOrDefault(full.actor(), Long.MAX_VALUE)
+              && full.changesSchema();
+      if (!reviving.get(i) && !isOvertakingDdl) {
         kept.add(batch.get(i));
       }
     }

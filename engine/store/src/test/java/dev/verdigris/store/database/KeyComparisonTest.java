@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.verdigris.crr.check.Checker;
+import dev.verdigris.crr.reap.PushFilter;
 import dev.verdigris.crr.reap.Reaper;
 import dev.verdigris.crr.types.CheckProgress;
 import dev.verdigris.deletion.KeyComparison;
@@ -11,8 +12,15 @@ import dev.verdigris.deletion.LocalRows;
 import dev.verdigris.fork.Reissuer;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
+import dev.verdigris.model.Change;
 import dev.verdigris.model.Changeset;
+import dev.verdigris.model.DbVersion;
+import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.RangeSet;
+import dev.verdigris.model.Seq;
+import dev.verdigris.model.SeqRange;
+import dev.verdigris.model.SqlValue;
+import dev.verdigris.model.Timestamp;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.GcHorizon;
 import dev.verdigris.protocol.TombstoneGcState;
@@ -218,6 +226,27 @@ class KeyComparisonTest {
     assertThat(query(peer, "SELECT id || a FROM t")).containsExactly("2x");
     ActorVersions received = Objects.requireNonNull(peer.versionVector().get(stale.actor()));
     assertThat(received.gaps()).isEqualTo(RangeSet.of(1, 1));
+  }
+
+  @Test
+  void pushedDdlIsLeftToSyncWithAnEarlierUpdateOfACollectedRow() {
+    write(stale, "UPDATE t SET a = 'x' WHERE id = 1");
+    deleteAndCollect("id = 1");
+    var key = PackedKey.pack(List.of(SqlValue.of(1)));
+    var row = new Change(Changeset.SCHEMA_TABLE, key, "definition", SqlValue.of(1), 1, 1, Seq.ZERO);
+    var batch = new ArrayList<>(Peers.writtenBy(stale));
+    batch.add(
+        new Changeset.Full(
+            stale.actor(),
+            new DbVersion(2),
+            List.of(row),
+            SeqRange.upTo(Seq.ZERO),
+            Seq.ZERO,
+            new Timestamp(1)));
+
+    assertThat(
+            PushFilter.apply(peer.sql(), peer.core().engine().tables(), batch, RangeSet.of(0, 1)))
+        .isEmpty();
   }
 
   @Test
