@@ -57,6 +57,9 @@ public final class ProvisionalVersions {
   /// The stranded versions at the last batch, even if that has failed.
   private Dependencies strandedAtBatch = Dependencies.NONE;
 
+  /// Whether the database may still await something although `awaited` was emptied.
+  private boolean hasUnsavedRelease;
+
   public ProvisionalVersions(ActorId self, VersionVectorView stored, Duration unavailableAfter) {
     this.unavailableAfter = unavailableAfter;
     this.self = self;
@@ -260,6 +263,7 @@ public final class ProvisionalVersions {
 
   private void clearAwaited() {
     ProvisionalInvariants.checkRelease(missing(awaited), !holders.isEmpty(), stranded.versions());
+    hasUnsavedRelease |= saved == null || !missing(saved.awaited()).isEmpty();
     awaited = Dependencies.NONE;
     partial = Dependencies.NONE;
     unoffered.clear();
@@ -314,9 +318,10 @@ public final class ProvisionalVersions {
     return versions.minus(stored.get(actor).completeVersions());
   }
 
-  /// Returns whether the stranded versions have changed, which must be stored even on an idle node.
+  /// Returns whether a change must be stored even on an idle node: one of the stranded versions, or the end of a
+  /// wait that the stored versions do not show. Split tables wait for that.
   public boolean needsBatch() {
-    return !strandedAfterRestart().equals(strandedAtBatch);
+    return hasUnsavedRelease || !strandedAfterRestart().equals(strandedAtBatch);
   }
 
   /// Includes the partial versions, which a batch may complete, and which a restart must not await.
@@ -327,11 +332,11 @@ public final class ProvisionalVersions {
   /// Returns what a batch must store in its transaction, or null if that has not changed.
   public @Nullable ProvisionalState takeUnsaved(List<Changeset> batch) {
     strandedAtBatch = strandedAfterRestart();
-    // A restart makes a running repair fail.
-    ProvisionalState current =
-        stranded.isRepairing()
-            ? new ProvisionalState(Dependencies.NONE, strandedAtBatch.plus(awaited))
-            : new ProvisionalState(awaited, strandedAtBatch);
+    hasUnsavedRelease = false;
+    // A restart makes a running repair fail, which strands the awaited versions.
+    var current =
+        new ProvisionalState(
+            awaited, stranded.isRepairing() ? strandedAtBatch.plus(awaited) : strandedAtBatch);
     checkInvariants(batch, current);
     if (current.equals(saved)) {
       return null;

@@ -181,6 +181,43 @@ class ProvisionalVersionsTest {
   }
 
   @Test
+  void syncDuringARepairIsStoredAsAwaitedAndAsStranded() {
+    strand();
+    assertThat(beginRepair(A, state(3, 1), ProvisionalState.NONE)).isTrue();
+    provisional.onSyncBegun(A, state(4, 1), true);
+
+    ProvisionalState saved = requireNonNull(provisional.takeUnsaved(List.of()));
+
+    assertThat(saved.awaited()).isEqualTo(versionOf(A, 4));
+    assertThat(saved.stranded().get(A)).isEqualTo(RangeSet.of(1, 4));
+  }
+
+  @Test
+  void releaseOfAStoredSetWithAHolderNeedsOneBatch() {
+    provisional.onSyncBegun(B, state(3, 0), false);
+    provisional.takeUnsaved(List.of());
+    store(A, 3);
+    assertThat(provisional.needsBatch()).isFalse();
+
+    hearFrom(B, state(3, 0), Duration.ZERO);
+
+    assertThat(provisional.needsBatch()).isTrue();
+    assertThat(provisional.takeUnsaved(List.of())).isEqualTo(ProvisionalState.NONE);
+    provisional.onBatchFailed();
+    assertThat(provisional.needsBatch()).isFalse();
+  }
+
+  @Test
+  void releaseOfAStoredSetWhoseVersionsHaveArrivedNeedsNoBatch() {
+    syncWithoutTheLastVersionOfB();
+    provisional.takeUnsaved(List.of());
+
+    store(B, 2);
+
+    assertThat(provisional.needsBatch()).isFalse();
+  }
+
+  @Test
   void peerThatStillAwaitsALostVersionDoesNotRestartTheWait() {
     strand();
 
