@@ -220,6 +220,10 @@ class SqliteStore implements HostStore {
 
   /// Keeps the local commits that a merge has caused, and returns the entries that it has changed.
   SortedMap<ActorId, ActorVersions> record(RemoteResult result) {
+    RuntimeException schemaFailure = replica().schemaFailure();
+    if (schemaFailure != null) {
+      throw schemaFailure; // A node only logs it.
+    }
     hasParked = result.hasParked();
     Commit schemaCommit = result.schema() == null ? null : result.schema().commit();
     Stream.of(schemaCommit, result.orphanCommit())

@@ -49,6 +49,10 @@ final class RowTransfer {
 
   /// Returns null if the rows were moved, and otherwise the reason. Nothing was changed then.
   @Nullable String tryRun() {
+    String rollback = engine.sql().triggerRollbacks().errorOfMove(heir);
+    if (rollback != null) {
+      return rollback;
+    }
     // Lifting the constraints rebuilds the table twice, so do it only if a row violates one.
     return tryRun(false) == null ? null : tryRun(true);
   }
@@ -61,7 +65,11 @@ final class RowTransfer {
     } catch (SchemaException e) {
       failure = e.problem();
     } catch (SqliteException e) {
-      if (e.isFatal() || e.isInterrupted() || !connection.inTransaction()) {
+      if (e.isFatal() || e.isInterrupted()) {
+        throw e;
+      }
+      if (!connection.inTransaction()) {
+        engine.sql().triggerRollbacks().addMove(heir, e.message());
         throw e;
       }
       failure = e.message();

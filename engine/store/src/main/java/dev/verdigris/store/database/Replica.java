@@ -169,6 +169,11 @@ public final class Replica implements AutoCloseable {
     return core.merger().apply(effect);
   }
 
+  /// See [dev.verdigris.store.replica.ChangeMerger#schemaFailure].
+  public @Nullable RuntimeException schemaFailure() {
+    return core.merger().schemaFailure();
+  }
+
   /// Returns the stored epochs, and the one in which this replica writes.
   public EpochState loadEpochs() {
     return core.transactions().epochs();

@@ -1,5 +1,7 @@
 package dev.verdigris.store.replica;
 
+import static dev.verdigris.store.StoreLog.LOG;
+
 import dev.verdigris.crr.Engine;
 import dev.verdigris.crr.merge.MergeAttemptException;
 import dev.verdigris.crr.merge.MergeRetryPolicy;
@@ -12,14 +14,15 @@ import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.ProvisionalState;
 import dev.verdigris.protocol.Effect;
-import dev.verdigris.schema.SchemaException;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.RemoteResult;
 import dev.verdigris.store.SchemaResult;
 import dev.verdigris.versionvector.PendingVersionVector;
+import java.lang.System.Logger.Level;
 import java.util.Collections;
 import java.util.List;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// Merges the changesets of other nodes into a replica.
 public final class ChangeMerger {
@@ -30,6 +33,8 @@ public final class ChangeMerger {
 
   /// Whether the current batch has got as far as its schema changes.
   private boolean isChangingSchema;
+
+  private @Nullable RuntimeException schemaFailure;
 
   ChangeMerger(
       TransactionManager transactions,
@@ -69,9 +74,44 @@ public final class ChangeMerger {
     }
     if (schema.isClusterSchemaChangedBy(result.touched().tables())
         || schema.isDeferredTransferDue()) {
-      result = result.and(schema.applyClusterSchema(false));
+      result = tryApplyClusterSchema(result);
     }
     return result;
+  }
+
+  /// The caller must learn of the committed rows even if the schema cannot be applied. The next change of the
+  /// cluster schema tries again.
+  private RemoteResult tryApplyClusterSchema(RemoteResult committed) {
+    try {
+      RemoteResult result = committed.and(schema.applyClusterSchema(false));
+      schemaFailure = null;
+      return result;
+    } catch (RuntimeException failure) {
+      boolean isDiskError = failure instanceof SqliteException sqlite && sqlite.isDiskError();
+      if (!isDiskError) {
+        if (isFatal(failure)) {
+          throw failure;
+        }
+        schema.cancelDeferredTransfer(); // Every batch would repeat it.
+      }
+      if (schemaFailure == null || !failure.toString().equals(schemaFailure.toString())) {
+        LOG.log(
+            Level.WARNING,
+            "merged remote changes, but failed to apply the cluster schema",
+            failure);
+      }
+      schemaFailure = failure;
+      return committed;
+    }
+  }
+
+  /// Returns why the cluster schema could not be applied after a merge, or null if the last attempt has succeeded.
+  public @Nullable RuntimeException schemaFailure() {
+    return schemaFailure;
+  }
+
+  private static boolean isFatal(RuntimeException failure) {
+    return failure instanceof SqliteException sqlite && sqlite.isFatal();
   }
 
   private static boolean hasProtectedRecords(List<Changeset> batch) {
@@ -87,6 +127,10 @@ public final class ChangeMerger {
     return false;
   }
 
+  private static boolean hasDdl(List<Changeset> batch) {
+    return batch.stream().anyMatch(it -> it instanceof Changeset.Full full && full.changesSchema());
+  }
+
   private record Merged(RemoteResult result, List<SiteVersion> versions) {}
 
   /// Readers must not see the rows of a DDL transaction under the previous schema, in which a replaced table
@@ -95,8 +139,8 @@ public final class ChangeMerger {
     isChangingSchema = false;
     try {
       return merge(effect, /* changesSchema= */ true);
-    } catch (SqliteException | SchemaException failure) {
-      if (!isChangingSchema || failure instanceof SqliteException sqlite && sqlite.isFatal()) {
+    } catch (RuntimeException failure) {
+      if (!isChangingSchema || isFatal(failure)) {
         throw failure;
       }
       return merge(effect, /* changesSchema= */ false);
@@ -104,8 +148,10 @@ public final class ChangeMerger {
   }
 
   private Merged merge(Effect.Apply effect, boolean changesSchema) {
+    // A schema change retries the parked versions, which are likely to fail again.
+    boolean retriesParked = changesSchema && hasDdl(effect.batch()) && engine.hasParked();
     return transactions.runWithRetries(
-        MergeRetryPolicy.optimistic(),
+        retriesParked ? MergeRetryPolicy.withSavepoints() : MergeRetryPolicy.optimistic(),
         retryPolicy -> {
           PendingVersionVector pending = transactions.versionVector().beginTransaction();
           Engine.ApplyResult merged = store(effect, pending, retryPolicy);
@@ -118,6 +164,7 @@ public final class ChangeMerger {
           isChangingSchema = true;
           SchemaResult applied = schema.applyClusterSchemaInMerge(pending, retryPolicy);
           var updated = new TreeMap<>(transactions.commit(pending));
+          schemaFailure = null;
           if (applied.commit() != null) {
             updated.remove(transactions.actor()); // That commit reports the local version.
           }

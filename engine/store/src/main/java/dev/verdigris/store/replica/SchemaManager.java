@@ -111,6 +111,11 @@ public final class SchemaManager {
     return hasDeferredTransfer && !engine.awaitsDependencies();
   }
 
+  /// Leaves a deferred transfer to the next change of the cluster schema.
+  void cancelDeferredTransfer() {
+    hasDeferredTransfer = false;
+  }
+
   private ClusterSchema clusterSchema() {
     return new ClusterSchema(engine, table -> authorizer.locationOf(table) != null);
   }

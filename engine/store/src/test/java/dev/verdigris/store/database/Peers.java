@@ -119,11 +119,18 @@ final class Peers {
   /// Makes a replica roll back whenever it stores a new clock of table `t` that satisfies the
   /// condition, so that it parks the version. Dropping the trigger `rejects` ends that.
   static void failClockInserts(Replica replica, String condition) {
+    failClockInserts(replica, condition, "ROLLBACK");
+  }
+
+  /// @param resolution the first argument of `RAISE`
+  static void failClockInserts(Replica replica, String condition, String resolution) {
     replica
         .connection()
         .exec(
             "CREATE TEMP TRIGGER rejects BEFORE INSERT ON t__vg_clock WHEN "
                 + condition
-                + " BEGIN SELECT RAISE(ROLLBACK, 'injected'); END");
+                + " BEGIN SELECT RAISE("
+                + resolution
+                + ", 'injected'); END");
   }
 }

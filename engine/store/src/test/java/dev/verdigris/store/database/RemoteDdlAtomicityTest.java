@@ -3,15 +3,15 @@ package dev.verdigris.store.database;
 import static dev.verdigris.store.database.ReplicaGroup.run;
 import static dev.verdigris.store.database.Rows.text;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.verdigris.model.Changeset;
-import dev.verdigris.sqlite.SqliteException;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests that the readers of a node see another node's DDL together with the rows of its transaction.
 class RemoteDdlAtomicityTest {
@@ -67,7 +67,34 @@ class RemoteDdlAtomicityTest {
   }
 
   @Test
-  void batchIsMergedEvenIfItsSchemaChangeCannotBeCommitted() {
+  void parkedVersionDoesNotMakeASchemaChangeRunTwice() {
+    long withoutParked = rowsWrittenByBatchThatCreates("one");
+    Peers.failClockInserts(receiver, "NEW.id = '3'", "ABORT");
+    assertThat(receiver.apply(run(writer, "INSERT INTO t VALUES ('3', 'three')")).parked())
+        .hasSize(1);
+
+    assertThat(rowsWrittenByBatchThatCreates("two")).isLessThan(withoutParked * 3 / 2);
+
+    receiver.connection().exec("DROP TRIGGER rejects");
+    receiver.core().merger().retryParked();
+  }
+
+  /// Includes the rows of attempts that were rolled back.
+  private long rowsWrittenByBatchThatCreates(String table) {
+    long before = receiver.sql().queryLong("SELECT total_changes()");
+    receiver.apply(
+        run(
+            writer,
+            "CREATE TABLE " + table + "(id INTEGER PRIMARY KEY)",
+            "WITH n(i) AS (SELECT 1 UNION SELECT i + 1 FROM n WHERE i < 100) INSERT INTO "
+                + table
+                + " SELECT i FROM n"));
+    return receiver.sql().queryLong("SELECT total_changes()") - before;
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void batchIsMergedEvenIfItsSchemaChangeCannotBeCommitted(boolean failsInSqlite) {
     List<Changeset> transaction =
         run(writer, "ALTER TABLE t ADD port INTEGER", "INSERT INTO t VALUES ('3', 'three', 80)");
     receiver
@@ -75,11 +102,12 @@ class RemoteDdlAtomicityTest {
         .transactions()
         .beforeCommit(() -> {
           if (text(receiver, "SELECT name FROM pragma_table_info('t')").contains("port")) {
-            receiver.connection().exec("SELECT * FROM missing");
+            receiver.connection().exec(failsInSqlite ? "SELECT * FROM missing" : "SELECT 1");
+            throw new IllegalStateException("a bug");
           }
         });
 
-    assertThatThrownBy(() -> receiver.apply(transaction)).isInstanceOf(SqliteException.class);
+    assertThat(receiver.apply(transaction).updatedVersions()).isEqualTo(writer.versionVector());
 
     assertThat(text(receiver, "SELECT id FROM t ORDER BY id")).isEqualTo("1 2 3");
     receiver.core().transactions().beforeCommit(() -> {});

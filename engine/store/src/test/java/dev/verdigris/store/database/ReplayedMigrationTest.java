@@ -14,6 +14,7 @@ import dev.verdigris.schema.SchemaView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -158,6 +159,56 @@ class ReplayedMigrationTest {
 
     assertThat(text(b, ROWS)).isEqualTo("1,new");
     assertOnAll(ROWS, "1,new");
+  }
+
+  @Test
+  void deferredMoveThatFailsIsNotRepeatedWithEachBatch() {
+    split();
+    run(a, "CREATE TABLE other(id INTEGER PRIMARY KEY)", "INSERT INTO t VALUES (1, 'a')");
+    List<Changeset> first = Peers.writtenBy(a);
+    List<Changeset> last = run(a, "INSERT INTO other VALUES (1)");
+    long version = ((Changeset.Full) last.getFirst()).version().value();
+    var awaited = Dependencies.of(Map.of(a.actor(), RangeSet.of(version, version)));
+    b.apply(
+        new Effect.Apply(
+            first, List.of(), RangeSet.EMPTY, new ProvisionalState(awaited, Dependencies.NONE)));
+    var failures = new AtomicInteger();
+    b.core()
+        .transactions()
+        .beforeCommit(() -> {
+          if (!text(b, ROWS).isEmpty()) {
+            failures.incrementAndGet();
+            b.connection().exec("SELECT * FROM missing");
+          }
+        });
+
+    assertThat(b.apply(last).updatedVersions()).containsKey(a.actor());
+    b.apply(run(a, "INSERT INTO other VALUES (2)"));
+
+    assertThat(failures).hasValue(1);
+    b.core().transactions().beforeCommit(() -> {});
+    b.apply(run(a, "DROP TABLE other"));
+    assertThat(text(b, ROWS)).isEqualTo("1,a");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"ABORT", "ROLLBACK"})
+  void triggerThatRejectsAMovedRowDoesNotBlockOtherDdl(String resolution) {
+    split();
+    run(
+        b,
+        "CREATE TRIGGER rejects AFTER INSERT ON t BEGIN SELECT RAISE("
+            + resolution
+            + ", 'no rows'); END");
+    run(a, "CREATE TABLE other(id INTEGER PRIMARY KEY)", "INSERT INTO t VALUES (1, 'a')");
+
+    Peers.sendMissing(a, b);
+
+    assertThat(text(b, TABLES)).isEqualTo("other t");
+    assertThat(SchemaView.readFailures(b.sql()).get("t")).endsWith("cannot be moved: no rows");
+    run(b, "DROP TRIGGER rejects");
+    b.apply(run(a, "DROP TABLE other"));
+    assertOnAll(ROWS, "1,a");
   }
 
   @Test
