@@ -234,12 +234,20 @@ final class SplitFinder {
       int next = step + before + 1;
       if (before >= 0 && next < recorded.size()) {
         if (!recorded.contains(replacement.table())
+            && !isCopyOfUnrecordedRebuild(replacement.table())
             && !replacements().relatives(replaced).contains(recorded.get(next))) {
           found.putIfAbsent(recorded.get(next), replacement.table());
         }
         findAliases(recorded, replacement.table(), next, found);
       }
     }
+  }
+
+  /// Release 0.7.0 records no rebuild in place, and drops its copy. A node that has replaced the table with that
+  /// copy has run the same rebuild, and not one of the recorded ones.
+  private boolean isCopyOfUnrecordedRebuild(String copy) {
+    return lineage.hasUnmarkedDrop(copy)
+        && replacements().of(copy).stream().map(Relation::table).allMatch(this::isCreatedAsHeir);
   }
 
   /// Takes the live copy with which an earlier release has replaced a table to be as far as the table.

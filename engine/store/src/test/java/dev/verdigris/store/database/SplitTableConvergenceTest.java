@@ -31,7 +31,7 @@ class SplitTableConvergenceTest {
 
   /// Seeds with rare histories, which reuse the names of columns or make a table look lost.
   private static final long[] RARE_SEEDS = {
-    293, 1_074_407_164, 1_542_370_451, 508_971_555, 1_080_882_564, 2_114_213_941
+    293, 576, 1_074_407_164, 1_542_370_451, 508_971_555, 1_080_882_564, 2_114_213_941
   };
 
   private static final String TABLES =
