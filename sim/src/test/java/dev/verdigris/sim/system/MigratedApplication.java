@@ -47,12 +47,15 @@ final class MigratedApplication {
   }
 
   /// Two transactions of a rebuild, between which no table has the name.
-  private record Vacancy(Write begin, Write end) {}
+  ///
+  /// @param keys those of the rows that the rebuild has found
+  private record Vacancy(Migration rebuild, Write begin, Write end, Set<String> keys) {}
 
   /// A rebuild's write of a placeholder to the copy of the table.
   ///
+  /// @param creation see [TableVersion#creation]
   /// @param value what the placeholder stood for
-  private record CopiedPlaceholder(Write write, String key, @Nullable String value) {}
+  private record CopiedPlaceholder(Write write, int creation, String key, @Nullable String value) {}
 
   private final Clients clients;
   private final List<Migration> history;
@@ -76,11 +79,11 @@ final class MigratedApplication {
   private final List<Vacancy> vacancies = new ArrayList<>();
   private final List<CopiedPlaceholder> copiedPlaceholders = new ArrayList<>();
 
+  /// The vacancy that explains why the table is missing. A reseed resets the versions that have shown that.
+  private @Nullable Vacancy unfilled;
+
   private final int pastMigrations;
   private int released;
-
-  /// Whether the table has been missing since the [end of a rebuild was lost][#hasLostEndOfRebuild].
-  private boolean isLeftDropped;
 
   /// The last rebuild that may discard concurrent writes to the older table: one whose response had a notice, or
   /// whose statements were separate transactions.
@@ -125,6 +128,9 @@ final class MigratedApplication {
     if (applied == 0 && runs.size() > 1) {
       clients.cluster.reach(RareState.MIGRATIONS_REPLAYED);
     }
+    if (applied > 0) {
+      removeVacanciesFilledOn(node);
+    }
     int size = batching == Batching.ONE_TRANSACTION ? released : 1;
     boolean succeeded = true;
     for (int done = applied; succeeded && done < released; done += size) {
@@ -163,7 +169,8 @@ final class MigratedApplication {
           && !hadTable
           && last != null
           && result.write() != null) {
-        vacancies.add(new Vacancy(last, result.write()));
+        vacancies.add(
+            new Vacancy(migrations.getLast(), last, result.write(), before.byKey().keySet()));
       }
       last = result.write() == null ? last : result.write();
       hasCopied |= transaction.stream().anyMatch(each -> each.contains(" SELECT "));
@@ -206,7 +213,9 @@ final class MigratedApplication {
       versionOfWrite.put(run.last, last.number());
       historyOf(last.result()).recordCopy(run.last, before);
       for (String key : placeholderKeys) {
-        copiedPlaceholders.add(new CopiedPlaceholder(run.last, key, before.row(key).get("phone")));
+        copiedPlaceholders.add(
+            new CopiedPlaceholder(
+                run.last, last.result().creation(), key, before.row(key).get("phone")));
       }
     }
   }
@@ -259,10 +268,17 @@ final class MigratedApplication {
     }
     int version = runs.keySet().stream().mapToInt(each -> each).max().orElseThrow();
     TableVersion table = tableOf(version);
-    isLeftDropped =
-        node.texts(table.describingQuery()).isEmpty()
-            && (isLeftDropped || hasLostEndOfRebuild(node));
-    if (isLeftDropped) {
+    if (!node.texts(table.describingQuery()).isEmpty()) {
+      removeVacanciesFilledOn(node);
+      unfilled = null;
+    } else {
+      unfilled =
+          vacancies.stream()
+              .filter(each -> explainsMissingTable(each, table, node))
+              .findFirst()
+              .orElse(null);
+    }
+    if (unfilled != null) {
       return;
     }
     if (!hasTableOf(version, node)) {
@@ -279,10 +295,17 @@ final class MigratedApplication {
                           + " AND name NOT LIKE '%vg%'")));
     }
     Rows shown = read(node, table);
+    List<String> placeholderKeys = node.texts(placeholdersQuery(table));
     Optional<String> contradiction =
         historyOf(table)
             .findContradiction(
-                shown, identities(table), cell -> isRequired(cell, shown), clients.discarded);
+                shown,
+                identities(table),
+                cell ->
+                    isRequired(cell, shown)
+                        && !(placeholderKeys.contains(cell.key())
+                            && mayHaveLostToPlaceholder(cell, table)),
+                clients.discarded);
     if (contradiction.isPresent()) {
       throw new Violation(Violation.Rule.TABLES_SURVIVE, "on " + node + ", " + contradiction.get());
     }
@@ -290,10 +313,34 @@ final class MigratedApplication {
 
   /// Returns whether a disk has taken along the statement that gives a rebuilt table its name back, while the one
   /// that has taken the name away remains. The statements that are left of that client then leave no table.
-  private boolean hasLostEndOfRebuild(Endpoint node) {
-    return vacancies.stream()
-        .anyMatch(each ->
-            isStored(each.begin, node) && !each.end.mustSurvive() && !isStored(each.end, node));
+  ///
+  /// Later migrations that other hosts have run concurrently do not bring it back, unless they create it anew.
+  private boolean explainsMissingTable(Vacancy vacancy, TableVersion table, Endpoint node) {
+    int number = vacancy.rebuild.number();
+    return table.creation() < number
+        && (vacancy.equals(unfilled) || hasLostEnd(vacancy, node))
+        && (hasCopy(vacancy, node) || number <= pastMigrations); // Release 0.7.0 drops the copy.
+  }
+
+  private static boolean hasLostEnd(Vacancy vacancy, Endpoint node) {
+    return isStored(vacancy.begin, node)
+        && !vacancy.end.mustSurvive()
+        && !isStored(vacancy.end, node);
+  }
+
+  /// Call it when a node shows the table. A lost end of a rebuild then excuses no later loss.
+  private void removeVacanciesFilledOn(Endpoint node) {
+    vacancies.removeIf(each -> isStored(each.begin, node) && !isStored(each.end, node));
+  }
+
+  /// Returns whether the rows are still there under a temporary name, so that a client can complete the rebuild.
+  private boolean hasCopy(Vacancy vacancy, Endpoint node) {
+    TableVersion table = vacancy.rebuild.result();
+    List<String> required = vacancy.keys.stream().filter(historyOf(table)::mustHaveRow).toList();
+    return Stream.of("new_", "old_", "backup_")
+        .map(prefix -> table.renamed(prefix + table.name()))
+        .filter(copy -> !node.texts(copy.describingQuery()).isEmpty())
+        .anyMatch(copy -> node.texts("SELECT id FROM " + copy.name()).containsAll(required));
   }
 
   private static boolean isStored(Write write, Endpoint node) {
@@ -303,17 +350,22 @@ final class MigratedApplication {
   private boolean isRequired(TableHistory.CellWrite cell, Rows shown) {
     return cell.write().mustSurvive()
         && versionOfWrite.getOrDefault(cell.write(), 0) >= lastReplacement
-        && !(shown.byKey().containsKey(cell.key()) && isListedAsLost(cell))
-        && !mayHaveLostToPlaceholder(cell, shown);
+        && !(shown.byKey().containsKey(cell.key()) && isListedAsLost(cell));
+  }
+
+  /// Returns the query for the keys of the rows whose stored `phone` is a placeholder.
+  private static String placeholdersQuery(TableVersion table) {
+    return !isUnique(table.columns().get(Migration.PHONE))
+        ? "SELECT 1 WHERE false"
+        : "SELECT id FROM %1$s WHERE %2$s GLOB '-[0-9]*' OR %2$s GLOB '* (conflict *)'"
+            .formatted(table.name(), Rows.writtenValue(table.name(), "phone"));
   }
 
   /// A copied placeholder is an ordinary write, which can win against any that has not replaced it.
-  private boolean mayHaveLostToPlaceholder(TableHistory.CellWrite cell, Rows shown) {
+  private boolean mayHaveLostToPlaceholder(TableHistory.CellWrite cell, TableVersion table) {
     return cell.column().equals("phone")
-        && shown.byKey().containsKey(cell.key())
-        && shown.row(cell.key()).get("phone") == null
         && copiedPlaceholders.stream()
-            .filter(copied -> copied.key.equals(cell.key()))
+            .filter(copied -> copied.creation == table.creation() && copied.key.equals(cell.key()))
             .filter(copied -> clients.discarded.hasLostInRebuild(copied.key, copied.value))
             .anyMatch(copied -> !cell.replaced().get(copied.write.id));
   }

@@ -87,6 +87,14 @@ final class TableHistory {
     }
   }
 
+  /// Returns whether a surviving write has inserted a row, and no client has deleted it.
+  boolean mustHaveRow(String key) {
+    List<CellWrite> writes =
+        cellsByKey.getOrDefault(key, Map.of()).getOrDefault(columns.getFirst(), List.of());
+    return writes.stream().anyMatch(each -> each.isInsert && each.write.mustSurvive())
+        && writes.stream().noneMatch(each -> each.value == null);
+  }
+
   private List<CellWrite> writesTo(String key, String column) {
     return cellsByKey
         .computeIfAbsent(key, _ -> new TreeMap<>())
