@@ -64,8 +64,7 @@ public final class StartupHandshake {
   public record Disconnected() implements Outcome {}
 
   /// A socket with its message reader and writer.
-  public record Wire(Socket socket, MessageReader in, MessageWriter out)
-      implements Closeable {
+  public record Wire(Socket socket, MessageReader in, MessageWriter out) implements Closeable {
     static Wire of(Socket socket) throws IOException {
       return new Wire(
           socket,
