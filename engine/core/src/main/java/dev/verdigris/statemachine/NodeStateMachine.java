@@ -160,7 +160,8 @@ public final class NodeStateMachine {
             localState,
             provisional,
             shared.gate(),
-            clock);
+            clock,
+            swim::isNear);
     membership = new MembershipView(swim, shared.removals(), catchUp);
     waits = new PositionWaits(membership, this.versionVector, provisional, forks);
     handover = new Handover(membership, swim::neighbors, this.versionVector, provisional, forks);

@@ -350,6 +350,11 @@ public final class Swim {
     return self.zone();
   }
 
+  /// Returns whether a member is active and in this node's latency zone.
+  public boolean isNear(ActorId actor) {
+    return peers().stream().anyMatch(peer -> peer.actor().equals(actor) && peer.zone() == zone());
+  }
+
   /// Returns all other known members, including those that are down, ordered by actor ID.
   public List<MemberView> members() {
     return members.all().stream().map(Member::view).toList();

@@ -8,7 +8,7 @@ import java.time.Duration;
 /// @param clientSessionsMax the most concurrent outgoing sessions. More sessions spread the load of
 ///     catching up over more peers
 /// @param serverSessionsMax the most concurrent incoming sessions; further ones are rejected as
-///     busy
+///     busy. If all are with distant peers, one near peer is admitted too
 /// @param roundMin the interval between rounds while versions are missing
 /// @param roundMax the interval to which rounds back off while nothing is missing. It bounds how
 ///     long a lost changeset goes unnoticed if no later version of its actor reveals the gap

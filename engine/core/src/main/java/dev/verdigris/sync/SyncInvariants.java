@@ -25,9 +25,10 @@ final class SyncInvariants {
     }
   }
 
-  /// Checks a server that has accepted a session.
+  /// Checks a server that has accepted a session. One near peer may exceed the configured limit.
   static void checkServer(SyncConfig config, int open) {
     check(
-        open <= config.serverSessionsMax(), "a sync server must stay within its limit of sessions");
+        open <= config.serverSessionsMax() + 1,
+        "a sync server must stay within its limit of sessions");
   }
 }

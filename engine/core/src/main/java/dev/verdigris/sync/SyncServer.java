@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -53,6 +54,7 @@ public final class SyncServer {
   private final ProvisionalVersions provisional;
   private final SyncGate gate;
   private final HybridClock clock;
+  private final Predicate<ActorId> isNear;
   private final TreeMap<SyncId, Session> sessions = new TreeMap<>();
   private final BulkWriters bulkWriters = new BulkWriters();
 
@@ -103,6 +105,7 @@ public final class SyncServer {
     }
   }
 
+  /// @param isNear whether a peer is in this node's latency zone
   public SyncServer(
       SyncConfig config,
       ActorId self,
@@ -110,7 +113,8 @@ public final class SyncServer {
       CachedSyncState localState,
       ProvisionalVersions provisional,
       SyncGate gate,
-      HybridClock clock) {
+      HybridClock clock,
+      Predicate<ActorId> isNear) {
     this.config = config;
     this.self = self;
     this.cluster = cluster;
@@ -118,6 +122,7 @@ public final class SyncServer {
     this.provisional = provisional;
     this.gate = gate;
     this.clock = clock;
+    this.isNear = isNear;
   }
 
   /// Switches to another cluster. Open sessions continue.
@@ -278,9 +283,20 @@ public final class SyncServer {
     if (leaving) {
       return SyncMessage.Reason.LEAVING;
     }
-    long others =
-        sessions.values().stream().filter(session -> !session.peer.equals(first.from())).count();
-    return others >= config.serverSessionsMax() ? SyncMessage.Reason.BUSY : null;
+    return hasCapacityFor(first.from()) ? null : SyncMessage.Reason.BUSY;
+  }
+
+  /// Sessions over thin links last for minutes, so one near peer is admitted beyond them.
+  private boolean hasCapacityFor(ActorId peer) {
+    List<ActorId> others =
+        sessions.values().stream()
+            .map(session -> session.peer)
+            .filter(other -> !other.equals(peer))
+            .toList();
+    return others.size() < config.serverSessionsMax()
+        || (others.size() == config.serverSessionsMax()
+            && isNear.test(peer)
+            && others.stream().noneMatch(isNear));
   }
 
   public void onMessage(SyncId id, SyncMessage message, Moment now, Consumer<? super Effect> out) {

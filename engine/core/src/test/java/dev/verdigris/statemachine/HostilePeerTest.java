@@ -128,7 +128,8 @@ class HostilePeerTest {
       last = input;
       node.handle(input, now, this::perform);
       assertThat(node.stats().sync().serverOpen())
-          .isLessThanOrEqualTo(ProtocolConfig.DEFAULT.sync().serverSessionsMax());
+          .isLessThanOrEqualTo(
+              ProtocolConfig.DEFAULT.sync().serverSessionsMax() + 1); // a near peer
       assertThat(node.stats().sync().clientOpen())
           .isLessThanOrEqualTo(ProtocolConfig.DEFAULT.sync().clientSessionsMax());
     }

@@ -35,10 +35,10 @@ class SyncInvariantsTest {
 
   @Test
   void serverSessionBeyondTheLimitFails() {
-    SyncInvariants.checkServer(CONFIG, CONFIG.serverSessionsMax());
+    SyncInvariants.checkServer(CONFIG, CONFIG.serverSessionsMax() + 1);
 
     assertViolated(
-        () -> SyncInvariants.checkServer(CONFIG, CONFIG.serverSessionsMax() + 1),
+        () -> SyncInvariants.checkServer(CONFIG, CONFIG.serverSessionsMax() + 2),
         "limit of sessions");
   }
 

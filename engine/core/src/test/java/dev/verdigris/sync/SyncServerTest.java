@@ -37,6 +37,7 @@ import org.junit.jupiter.api.Test;
 class SyncServerTest {
   private static final ActorId SELF = actor(0);
   private static final ActorId PEER = actor(1);
+  private static final List<ActorId> NEAR_PEERS = List.of(actor(21), actor(22));
   private static final Moment NOW = Moment.START;
   private final SyncGate gate = new SyncGate(TombstoneGcState.NEW, _ -> RangeSet.EMPTY);
 
@@ -59,7 +60,8 @@ class SyncServerTest {
           localState,
           provisional,
           gate,
-          new HybridClock(() -> 1));
+          new HybridClock(() -> 1),
+          NEAR_PEERS::contains);
   private final List<Effect> effects = new ArrayList<>();
 
   private static SyncId id(long number) {
@@ -145,7 +147,8 @@ class SyncServerTest {
             new CachedSyncState(new VersionVectorView(versionsByActor)),
             provisional,
             gate,
-            new HybridClock(() -> 1));
+            new HybridClock(() -> 1),
+            NEAR_PEERS::contains);
     large.onAccepted(
         id(1),
         new SyncMessage.Start(PEER, ClusterId.DEFAULT, Timestamp.ZERO, 0),
@@ -258,6 +261,21 @@ class SyncServerTest {
     accept(10);
     assertThat(sentMessages())
         .containsExactly(new SyncMessage.Rejected(SyncMessage.Reason.LEAVING));
+  }
+
+  @Test
+  void admitsOneNearPeerWhileDistantPeersOccupyAllSessions() {
+    int limit = SyncConfig.DEFAULT.serverSessionsMax();
+    for (int i = 2; i < 2 + limit; i++) {
+      accept(i, actor(i), ClusterId.DEFAULT, 0);
+    }
+
+    accept(21, NEAR_PEERS.getFirst(), ClusterId.DEFAULT, 0);
+    assertThat(server.openSessionCount()).isEqualTo(limit + 1);
+
+    server.onClosed(id(2), SyncEnd.DONE, effects::add);
+    accept(22, NEAR_PEERS.getLast(), ClusterId.DEFAULT, 0);
+    assertThat(sentMessages()).containsExactly(new SyncMessage.Rejected(SyncMessage.Reason.BUSY));
   }
 
   @Test
