@@ -14,11 +14,12 @@ from pathlib import Path
 from figures.runs import version_of
 from harness import launchers
 from links.corrosion import CorrosionHost
-from links.scenarios import Figures, measure_import, measure_snapshot
+from links.scenarios import Figures, measure_import, measure_snapshot, measure_thin_import
 
 SCENARIOS: dict[str, Callable[[Path], Figures]] = {
     "import": measure_import,
     "snapshot": measure_snapshot,
+    "thin": measure_thin_import,
 }
 
 
@@ -28,7 +29,7 @@ def main() -> None:
     parser.add_argument("--baseline", type=Path, metavar="FILE", help="add a second launcher")
     parser.add_argument("--corrosion", type=Path, metavar="FILE", help="add its import")
     parser.add_argument("--rounds", type=int, default=3, help="default: %(default)s")
-    parser.add_argument("--scenarios", nargs="+", choices=SCENARIOS, default=list(SCENARIOS))
+    parser.add_argument("--scenarios", nargs="+", choices=SCENARIOS, default=["import", "snapshot"])
     parser.add_argument("--json", type=Path, metavar="FILE", help="write each round's figures")
     options = parser.parse_args()
 

@@ -16,6 +16,8 @@ SCHEMA = routes.TABLE + "CREATE TABLE documents (id INTEGER NOT NULL PRIMARY KEY
 SITES = [Site.EUROPE, Site.EUROPE, Site.AMERICA, Site.ASIA, Site.ASIA]
 IMPORT_MEGABYTES = 60
 IMPORT_MBIT = 50
+THIN_MEGABYTES = 2
+THIN_MBIT = 1
 SNAPSHOT_MEGABYTES = 100
 SNAPSHOT_MBIT = 1000
 SNAPSHOT_LOSS = 0.01
@@ -27,19 +29,24 @@ ROWS_PER_MEGABYTE = 250
 POLL_SECONDS = 0.25
 
 
-def measure_import(launcher: Path, kind: type[DistantHost] = DistantHost) -> Figures:
+def measure_import(
+    launcher: Path,
+    kind: type[DistantHost] = DistantHost,
+    megabytes: int = IMPORT_MEGABYTES,
+    mbit: float = IMPORT_MBIT,
+) -> Figures:
     """All hosts write small changes: first alone, and then during an import on one of them."""
     with temporary_sites(kind) as sites:
         importer, *others = hosts = sites.start(SITES, SCHEMA, launcher)
-        sites.set_links(IMPORT_MBIT)
+        sites.set_links(mbit)
         with routes.RouteTraffic(hosts) as traffic:
             time.sleep(WARM_UP_SECONDS + QUIET_SECONDS + GAP_SECONDS)
             suspicions = _count_suspicions(hosts)
             received = {host: sites.received_bytes(host) for host in others}
             start = time.monotonic()
-            _import(importer, IMPORT_MEGABYTES)
+            _import(importer, megabytes)
             for host in others:
-                _await_documents(host, IMPORT_MEGABYTES)
+                _await_documents(host, megabytes)
             end = time.monotonic()
             time.sleep(AFTERMATH_SECONDS)
             most_bytes = max(sites.received_bytes(host) - received[host] for host in others)
@@ -53,10 +60,17 @@ def measure_import(launcher: Path, kind: type[DistantHost] = DistantHost) -> Fig
             "import_p50_seconds": _percentile(busy, 50),
             "import_p99_seconds": _percentile(busy, 99),
             "import_suspicions": _count_suspicions(hosts) - suspicions,
-            "import_bytes_per_byte": most_bytes / (IMPORT_MEGABYTES * 1e6),
+            "import_bytes_per_byte": most_bytes / (megabytes * 1e6),
             "import_seconds": end - start,
-            "import_link_limit_seconds": IMPORT_MEGABYTES * 8 / IMPORT_MBIT,
+            "import_link_limit_seconds": megabytes * 8 / mbit,
         }
+
+
+def measure_thin_import(launcher: Path) -> Figures:
+    """The same on links of which the small changes alone use a large part."""
+    figures = measure_import(launcher, megabytes=THIN_MEGABYTES, mbit=THIN_MBIT)
+    names = "p50_seconds", "p99_seconds", "suspicions", "seconds"
+    return {f"thin_{name}": figures[f"import_{name}"] for name in names}
 
 
 def measure_snapshot(launcher: Path) -> Figures:

@@ -45,7 +45,8 @@ final class BulkPacer {
 
   /// Returns the most bytes to [#reserve] at once.
   int sliceBytes() {
-    return (int) Math.min(SLICE_BYTES_MAX, window.bytes() / SLICES_PER_WINDOW);
+    return (int)
+        Math.clamp(window.bytes() / SLICES_PER_WINDOW, BulkWindow.BYTES_MIN, SLICE_BYTES_MAX);
   }
 
   /// Reserves the next turn, and returns the nanoseconds until it begins.
@@ -74,8 +75,7 @@ final class BulkPacer {
 
   private void onSample(QuicConnectionPathStats stats) {
     rttNanos = stats.rtt();
-    window.update(
-        rttNanos, hasDelayed && window.bytes() < stats.cwnd(), stats.lost() > lostPackets);
+    window.update(rttNanos, stats.cwnd(), hasDelayed, stats.lost() > lostPackets);
     lostPackets = stats.lost();
     hasDelayed = false;
   }

@@ -7,31 +7,48 @@ import java.util.concurrent.TimeUnit;
 /// time. Not thread-safe.
 final class BulkWindow {
   /// The delay that bulk data may add to each round trip.
-  static final long TARGET_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(60);
+  private static final long TARGET_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(60);
 
-  /// Delay alone does not shrink the window further, because a busy host causes it too.
-  private static final long BYTES_MIN = 16 << 10;
+  /// A longer delay together with loss means that the link's buffer overflows.
+  private static final long OVERFLOW_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(90);
 
-  /// Delay together with loss means that the link's buffer overflows.
-  private static final long BYTES_MIN_WITH_LOSS = 4 << 10;
+  /// A longer delay endangers probes, whatever its cause.
+  private static final long HARMFUL_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-  private static final long INITIAL_BYTES = 64 << 10;
+  /// About one packet. Several connections may share a link that carries few packets per round trip.
+  static final int BYTES_MIN = 1 << 10;
+
+  /// The initial window, which is about QUIC's. A moderate delay alone does not keep the window below
+  /// this, because a busy host causes it too.
+  private static final int SMALL_BYTES = 16 << 10;
+
   private static final double GROWTH_MAX = 1.5;
+
+  /// With few packets, QUIC's smoothed round-trip time shows a queue several round trips late.
+  private static final double SMALL_GROWTH_MAX = 1.125;
+
   private static final double SHRINKAGE_MAX = 0.5;
 
-  /// A delay that outlasts this many updates at the smallest window has another cause, such as a longer route.
-  private static final int UPDATES_AT_MINIMUM_MAX = 10;
+  /// For this many updates after an overflow, any delay is attributed to the link.
+  private static final int THIN_LINK_UPDATES = 100;
 
-  /// On a very slow link, even the smallest window causes a delay, which must not raise the base without end.
-  private static final long BASE_RISE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(300);
+  /// A delay that outlasts this many updates without a smaller window has another cause, such as a
+  /// longer route.
+  private static final int FUTILE_UPDATES_MAX = 10;
 
-  private long minRttNanos = Long.MAX_VALUE;
-  private double bytes = INITIAL_BYTES;
+  /// The same for a window that congestion has shrunk. The other connections need time to yield.
+  private static final int SMALL_FUTILE_UPDATES_MAX = 50;
+
+  /// The round-trip time above which the target delay counts.
   private long baseRttNanos = Long.MAX_VALUE;
-  private int updatesAtMinimum;
 
-  /// Whether the link's buffer has overflowed since the window was last large.
-  private boolean hasOverflowed;
+  /// The round-trip time above which congestion counts. It rises only at the smallest window, because
+  /// a larger one may itself cause the delay, which would then hide a full buffer.
+  private long pathRttNanos = Long.MAX_VALUE;
+
+  private double bytes = SMALL_BYTES;
+  private int futileUpdates;
+  private int thinLinkUpdates;
 
   double bytes() {
     return bytes;
@@ -39,25 +56,48 @@ final class BulkWindow {
 
   /// Call this once per round trip.
   ///
-  /// @param mayGrow whether this window, and not the sender or QUIC's congestion window, has limited the rate
+  /// @param quicWindowBytes QUIC's congestion window
+  /// @param hasDelayed whether this window has delayed the sender since the last call
   /// @param hasLostPackets whether packets were lost since the last call
-  void update(long rttNanos, boolean mayGrow, boolean hasLostPackets) {
-    minRttNanos = Math.min(minRttNanos, rttNanos);
+  void update(long rttNanos, long quicWindowBytes, boolean hasDelayed, boolean hasLostPackets) {
+    pathRttNanos = Math.min(pathRttNanos, rttNanos);
     baseRttNanos = Math.min(baseRttNanos, rttNanos);
-    boolean isDelayed = rttNanos - baseRttNanos > TARGET_DELAY_NANOS * GROWTH_MAX;
-    hasOverflowed = (isDelayed && hasLostPackets) || (hasOverflowed && bytes < 2 * BYTES_MIN);
-    long least = hasOverflowed ? BYTES_MIN_WITH_LOSS : BYTES_MIN;
-    boolean isStuck = isDelayed && bytes <= least;
-    updatesAtMinimum = isStuck ? updatesAtMinimum + 1 : 0;
-    if (updatesAtMinimum > UPDATES_AT_MINIMUM_MAX) {
-      baseRttNanos = Math.min(rttNanos, minRttNanos + BASE_RISE_NANOS_MAX);
+    boolean isOverflowing = hasLostPackets && rttNanos - pathRttNanos > OVERFLOW_DELAY_NANOS;
+    boolean isCongested = isOverflowing || rttNanos - pathRttNanos > HARMFUL_DELAY_NANOS;
+    if (isOverflowing) {
+      thinLinkUpdates = THIN_LINK_UPDATES;
+    } else if (thinLinkUpdates > 0) {
+      thinLinkUpdates = bytes < 2 * SMALL_BYTES ? thinLinkUpdates - 1 : 0;
     }
-    double factor =
-        rttNanos - baseRttNanos < TARGET_DELAY_NANOS / 3
-            ? GROWTH_MAX
-            : (double) (baseRttNanos + TARGET_DELAY_NANOS) / rttNanos;
-    bytes =
-        Math.max(
-            (double) least, bytes * Math.clamp(factor, SHRINKAGE_MAX, mayGrow ? GROWTH_MAX : 1));
+    double least =
+        isCongested || thinLinkUpdates > 0
+            ? BYTES_MIN
+            : Math.min(bytes * SMALL_GROWTH_MAX, SMALL_BYTES);
+    boolean isSmall = bytes < SMALL_BYTES;
+
+    boolean isFutile = rttNanos - baseRttNanos > TARGET_DELAY_NANOS && bytes <= least;
+    futileUpdates = isFutile ? futileUpdates + 1 : 0;
+    if (futileUpdates > (isSmall ? SMALL_FUTILE_UPDATES_MAX : FUTILE_UPDATES_MAX)) {
+      baseRttNanos = rttNanos;
+      pathRttNanos = bytes <= BYTES_MIN ? rttNanos : pathRttNanos;
+    }
+
+    if (isCongested) {
+      // The part beyond QUIC's window has no effect, and would take round trips to remove.
+      bytes = Math.min(bytes, quicWindowBytes) * factor(rttNanos, pathRttNanos, 1);
+    } else if (hasDelayed && bytes < quicWindowBytes) {
+      bytes *= factor(rttNanos, baseRttNanos, isSmall ? SMALL_GROWTH_MAX : GROWTH_MAX);
+    } else {
+      bytes *= factor(rttNanos, baseRttNanos, 1);
+    }
+    bytes = Math.max(least, bytes);
+  }
+
+  /// Returns the factor that would bring the delay to its target.
+  private static double factor(long rttNanos, long undelayedRttNanos, double max) {
+    return rttNanos - undelayedRttNanos < TARGET_DELAY_NANOS / 3
+        ? max
+        : Math.clamp(
+            (double) (undelayedRttNanos + TARGET_DELAY_NANOS) / rttNanos, SHRINKAGE_MAX, max);
   }
 }

@@ -51,27 +51,29 @@ final class PacedWriter {
         var _ =
             stream
                 .eventLoop()
-                .schedule(
-                    () -> {
-                      writeSlice(bytes);
-                      drain();
-                    },
-                    delayNanos,
-                    TimeUnit.NANOSECONDS);
+                .schedule(() -> drainAfter(writeSlice(bytes)), delayNanos, TimeUnit.NANOSECONDS);
         return;
       }
-      writeSlice(bytes);
+      Future<?> written = writeSlice(bytes);
+      if (!written.isDone()) {
+        drainAfter(written);
+        return;
+      }
     }
     isBusy = false;
   }
 
-  private void writeSlice(int bytes) {
+  /// Slices that wait for QUIC's congestion window would later leave unpaced, so at most one does.
+  private void drainAfter(Future<?> written) {
+    var _ = written.addListener(_ -> drain());
+  }
+
+  private Future<?> writeSlice(int bytes) {
     Write next = writes.element();
     boolean isLast = bytes == next.bytes().readableBytes();
     ByteBuf slice = isLast ? writes.remove().bytes() : next.bytes().readRetainedSlice(bytes);
-    var _ =
-        stream
-            .writeAndFlush(new DefaultQuicStreamFrame(slice, isLast && next.fin()))
-            .addListener(outcome -> next.listener().onWritten(bytes, isLast, outcome));
+    return stream
+        .writeAndFlush(new DefaultQuicStreamFrame(slice, isLast && next.fin()))
+        .addListener(outcome -> next.listener().onWritten(bytes, isLast, outcome));
   }
 }

@@ -2,18 +2,23 @@ package dev.verdigris.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.DoubleSummaryStatistics;
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class BulkWindowTest {
+  private static final long UNLIMITED = Long.MAX_VALUE;
+
   private final BulkWindow window = new BulkWindow();
 
   /// Sends over a link that loses packets beyond a queue of 200 ms, and returns the last round-trip time.
   private double transfer(double baseSeconds, double bytesPerSecond) {
     double rtt = baseSeconds;
     for (int round = 0; round < 60; round++) {
-      window.update((long) (rtt * 1e9), true, rtt - baseSeconds > 0.2);
+      window.update((long) (rtt * 1e9), UNLIMITED, true, rtt - baseSeconds > 0.2);
       rtt = Math.max(baseSeconds, window.bytes() / bytesPerSecond);
     }
     return rtt;
@@ -28,15 +33,60 @@ class BulkWindowTest {
   @Test
   void fillsTheLinkAgainAfterTheRouteHasBecomeLonger() {
     transfer(0.02, 6.25e6);
+    transfer(0.3, 6.25e6); // The window first tests whether it causes the delay itself.
 
     assertThat(transfer(0.3, 6.25e6)).isBetween(0.31, 0.4);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"4, 0.08, 0.5, 0.2", "8, 0.24, 0.5, 0.2", "8, 0.24, 0.5, 2", "8, 0.24, 3, 0.2"})
+  void connectionsShareAThinLinkWithoutFillingItsBuffer(
+      int connections, double baseSeconds, double mbit, double bufferSeconds) {
+    double bytesPerSecond = mbit * 1e6 / 8;
+    List<BulkWindow> windows = Stream.generate(BulkWindow::new).limit(connections).toList();
+    double smoothedRtt = baseSeconds;
+    boolean hasLost = false;
+    var delays = new DoubleSummaryStatistics();
+    int roundsWithLoss = 0;
+    for (int round = 0; round < 400; round++) {
+      for (BulkWindow each : windows) {
+        each.update((long) (smoothedRtt * 1e9), UNLIMITED, true, hasLost);
+      }
+      double bytes = windows.stream().mapToDouble(BulkWindow::bytes).sum();
+      double delay = Math.max(0, bytes / bytesPerSecond - baseSeconds);
+      hasLost = delay > bufferSeconds;
+      double rtt = baseSeconds + Math.min(delay, bufferSeconds);
+      // QUIC gives each packet's sample a weight of one eighth.
+      smoothedRtt = rtt + (smoothedRtt - rtt) * Math.pow(0.875, bytes / connections / 1_200);
+      if (round >= 100) {
+        delays.accept(delay);
+        roundsWithLoss += hasLost ? 1 : 0;
+      }
+    }
+
+    assertThat(delays.getAverage()).isBetween(0.01, 0.2);
+    assertThat(roundsWithLoss).isLessThan(10);
+  }
+
+  @Test
+  void moderateDelayOfABusyHostLeavesAUsableWindow() {
+    window.update(50_000_000, UNLIMITED, true, false);
+    for (int round = 0; round < 10; round++) {
+      window.update(900_000_000, UNLIMITED, true, true);
+    }
+
+    for (int round = 0; round < 200; round++) {
+      window.update(round % 5 == 0 ? 50_000_000 : 200_000_000, UNLIMITED, true, false);
+    }
+
+    assertThat(window.bytes()).isGreaterThanOrEqualTo(16 << 10);
   }
 
   @Test
   void growsOnlyWhileItLimitsTheSender() {
     double before = window.bytes();
 
-    window.update(1_000_000, false, false);
+    window.update(1_000_000, UNLIMITED, false, false);
 
     assertThat(window.bytes()).isEqualTo(before);
   }
