@@ -188,6 +188,13 @@ public final class Broadcast {
   ///
   /// @return whether it is bulk data
   public boolean originate(Changeset.Full chunk, Moment now) {
+    return originate(chunk, Duration.ZERO, now);
+  }
+
+  /// Like [#originate(Changeset.Full, Moment)], for a chunk that was read back after its commit.
+  ///
+  /// @param age the time since the commit
+  public boolean originate(Changeset.Full chunk, Duration age, Moment now) {
     refreshMap(now);
     originated++;
     boolean isBulk = classifier.isBulk(chunk, now);
@@ -209,6 +216,7 @@ public final class Broadcast {
         };
     state.isBatched = chunk.isUrgent();
     state.isBulk = isBulk;
+    state.isLate = age.compareTo(BulkAdmission.AGE_MAX) > 0;
     isLocalBatchOpen = map.size() > 0; // until a copy does not wait
     enqueue(state);
     return isBulk;

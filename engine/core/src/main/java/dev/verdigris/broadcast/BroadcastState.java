@@ -31,6 +31,9 @@ final class BroadcastState {
   /// See [BulkClassifier].
   boolean isBulk;
 
+  /// Whether the transaction was committed so long ago that peers may be syncing it.
+  boolean isLate;
+
   int sends;
   Moment due;
 

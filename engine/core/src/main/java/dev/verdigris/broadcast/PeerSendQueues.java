@@ -41,6 +41,9 @@ final class PeerSendQueues {
   /// A link has no room for bulk data while its queue is this long.
   private static final Duration QUEUE_DELAY_MAX = Duration.ofMillis(100);
 
+  /// How long an omitted chunk waits for the next one of its version, which then follows in its place.
+  private static final Duration NEXT_CHUNK_TIMEOUT = Duration.ofSeconds(1);
+
   /// Beyond this, a peer learns of a writer's omitted bulk data only in a round of sync.
   private static final int OMITTED_WRITERS_MAX = 8;
 
@@ -143,7 +146,7 @@ final class PeerSendQueues {
   boolean push(
       Peer to, Message.Rumor rumor, BroadcastState state, BatchPolicy batching, Moment now) {
     Link link = link(to);
-    if (state.isBulk && !admits(link, state.changeset)) {
+    if (state.isBulk && !admits(link, state)) {
       omit(link, new Queued(rumor, state.bytes, true), now);
       return false;
     }
@@ -161,11 +164,11 @@ final class PeerSendQueues {
     return waits;
   }
 
-  private boolean admits(Link link, Changeset.Full chunk) {
+  private boolean admits(Link link, BroadcastState state) {
     if (link.admission == null) {
       link.admission = new BulkAdmission();
     }
-    return link.admission.admits(chunk, hasRoom(link));
+    return link.admission.admits(state.changeset, !state.isLate && hasRoom(link));
   }
 
   private boolean hasRoom(Link link) {
@@ -174,11 +177,13 @@ final class PeerSendQueues {
 
   private void omit(Link link, Queued rumor, Moment now) {
     leftToSync++;
-    ActorId writer = rumor.rumor().changeset().actor();
+    Changeset.Full chunk = rumor.rumor().changeset();
+    ActorId writer = chunk.actor();
     if (link.lastOmitted.size() < OMITTED_WRITERS_MAX || link.lastOmitted.containsKey(writer)) {
       link.lastOmitted.put(writer, rumor);
     }
-    link.omittedDue = now.plus(QUEUE_DELAY_MAX);
+    boolean endsVersion = chunk.seqs().last().equals(chunk.lastSeq());
+    link.omittedDue = now.plus(endsVersion ? QUEUE_DELAY_MAX : NEXT_CHUNK_TIMEOUT);
     earliest = earlier(earliest, link.omittedDue);
   }
 

@@ -79,6 +79,7 @@ public final class NodeStateMachine {
   private final VersionVectorView versionVector;
   private final ProvisionalVersions provisional;
   private final CachedSyncState localState;
+  private final HybridClock clock;
   private final PeerClocks clocks;
   private final Bootstrap bootstrap;
   private final MembershipView membership;
@@ -118,6 +119,7 @@ public final class NodeStateMachine {
     provisional =
         new ProvisionalVersions(self.actor(), this.versionVector, config.sync().unavailableAfter());
     localState = new CachedSyncState(this.versionVector);
+    this.clock = clock;
     clocks = new PeerClocks(clock);
     swim = new Swim(config.swim(), self, clock, random);
     broadcast =
@@ -336,7 +338,7 @@ public final class NodeStateMachine {
     InvariantViolationError.check(
         chunk.actor().equals(swim.self().actor()),
         "only local transactions may originate a broadcast");
-    boolean isBulk = broadcast.originate(chunk, now);
+    boolean isBulk = broadcast.originate(chunk, clock.wallTimeSince(chunk.timestamp()), now);
     syncServer.onBroadcast(chunk, isBulk, now);
   }
 

@@ -288,6 +288,8 @@ class BroadcastTest {
   }
 
   /// Returns a chunk of a transaction that is bulk data.
+  private static final int LAST_BULK_CHUNK = 199;
+
   private static Changeset.Full bulkChunk(long version, int index) {
     return chunk(SELF, version, 500L * index, 500L * index + 499, 99_999);
   }
@@ -311,7 +313,7 @@ class BroadcastTest {
     Broadcast broadcast = broadcast(config());
     broadcast.useLinks(_ -> Duration.ofSeconds(1));
     broadcast.originate(bulkChunk(1, 0), now);
-    broadcast.originate(bulkChunk(2, 0), now);
+    broadcast.originate(bulkChunk(2, LAST_BULK_CHUNK), now);
     flush(broadcast, peers(1));
     now = now.plus(Duration.ofMillis(200));
     flush(broadcast, peers(1));
@@ -321,7 +323,25 @@ class BroadcastTest {
     now = now.plus(Duration.ofMillis(200));
     flush(broadcast, peers(1));
 
-    assertThat(rumors()).extracting(Message.Rumor::changeset).containsExactly(bulkChunk(2, 0));
+    assertThat(rumors())
+        .extracting(Message.Rumor::changeset)
+        .containsExactly(bulkChunk(2, LAST_BULK_CHUNK));
+  }
+
+  @Test
+  void ofABulkVersionThatIsReadBackLateOnlyTheLastChunkIsPushed() {
+    Broadcast broadcast = broadcast(config());
+    var pushed = new ArrayList<Changeset.Full>();
+    for (int index = 0; index <= LAST_BULK_CHUNK; index++) {
+      broadcast.originate(bulkChunk(1, index), Duration.ofSeconds(10), now);
+      flush(broadcast, peers(1));
+      rumors().forEach(rumor -> pushed.add(rumor.changeset()));
+      now = now.plus(Duration.ofMillis(200));
+      flush(broadcast, peers(1));
+      rumors().forEach(rumor -> pushed.add(rumor.changeset()));
+    }
+
+    assertThat(pushed).containsExactly(bulkChunk(1, LAST_BULK_CHUNK));
   }
 
   @Test
