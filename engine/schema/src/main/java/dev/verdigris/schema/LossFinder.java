@@ -72,15 +72,17 @@ final class LossFinder {
         .ofKinds(Kind.AFTER_DROP)
         .filter(relation -> isRenamed(relation.table()))
         .filter(relation -> !lineage.isHeirOf(relation.table(), relation.other()))
-        .flatMap(LossFinder::interpretations)
+        .flatMap(this::interpretations)
         .filter(rebuild -> !isRenamed(rebuild.copy()) || wasReplaced(rebuild));
   }
 
   /// A table that was created under the name is no such copy, even if a later migration has renamed it.
-  private static Stream<Rebuild> interpretations(Relation relation) {
+  /// It is an original only if the dropped table had taken the name from it.
+  private Stream<Rebuild> interpretations(Relation relation) {
     var asOriginal = new Rebuild(relation.table(), relation.other(), true);
     return Name.of(relation.name()).is(Identities.initialName(relation.table()))
         ? Stream.of(asOriginal)
+            .filter(_ -> !lineage.hasSucceeded(relation.table(), relation.other()))
         : Stream.of(new Rebuild(relation.other(), relation.table(), false), asOriginal);
   }
 

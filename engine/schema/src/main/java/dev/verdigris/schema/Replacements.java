@@ -26,11 +26,14 @@ final class Replacements {
 
   /// @param isCopiedTo tests whether a table has had a rebuild in place with a copy
   /// @param isMarked tests whether the drop of the other table names the table as its replacement
+  /// @param hasUnmarkedDrop tests whether release 0.7.0 has dropped a table. That release undoes the renames of a
+  ///     rebuild in place, although another node may have replaced the table with the same copy
   Replacements(
       ClusterNames naming,
       List<Relation> restatements,
       BiPredicate<String, String> isCopiedTo,
-      Predicate<Relation> isMarked) {
+      Predicate<Relation> isMarked,
+      Predicate<String> hasUnmarkedDrop) {
     this.naming = naming;
     this.restatements = restatements;
     List<Relation> renames = restatements.stream().filter(this::isRenameOntoDroppedName).toList();
@@ -40,7 +43,9 @@ final class Replacements {
     restatements.stream()
         .filter(each -> each.kind() == Kind.AFTER_RENAME)
         .filter(each -> !renamed.contains(each.table()) || isMarked.test(each))
-        .filter(each -> !isCopiedTo.test(each.table(), each.other()) && !isUndone(each))
+        .filter(each -> !isCopiedTo.test(each.table(), each.other()))
+        .filter(
+            each -> !isUndone(each) || isMarked.test(each) || hasUnmarkedDrop.test(each.table()))
         .filter(each ->
             !naming.tables().isLive(each.other()) || isCopiedTo.test(each.other(), each.table()))
         .forEach(this::add);

@@ -37,6 +37,9 @@ final class SplitFinder {
   }
 
   /// Compares each dropped identity with the live one that stands for the same table.
+  ///
+  /// The identity that has had the most columns is first. It gives a created heir the columns that clients have
+  /// dropped, so that another identity's column is not [paired][ColumnPairs] with a later one of its name.
   List<Split> splits() {
     return splitTables().stream()
         .flatMap(identities ->
@@ -45,6 +48,9 @@ final class SplitFinder {
                 .limit(1)
                 .flatMap(heir -> compareAll(identities, heir)))
         .filter(split -> !split.isReversed())
+        .sorted(
+            Comparator.comparingInt(
+                split -> -naming.rows(split.dropped()).columnsOldestFirst().size()))
         .toList();
   }
 
@@ -130,21 +136,37 @@ final class SplitFinder {
 
   /// Returns the names of a table, except for the temporary one with which a copy is created.
   private List<String> givenNames(String identity) {
-    List<String> names =
-        naming.rows(identity).namesOf(SchemaElement.Id.TABLE, Identities.initialName(identity));
+    List<String> names = namesOf(identity);
     return names.size() == 1 ? names : names.subList(1, names.size());
+  }
+
+  private List<String> namesOf(String identity) {
+    return naming.rows(identity).namesOf(SchemaElement.Id.TABLE, Identities.initialName(identity));
   }
 
   /// Returns whether a rebuild has given a name to some identity of a table, to leave its own to the copy.
   boolean isTemporaryName(String identity, String name) {
     Set<String> identities = reachable(identity, links(Kind.COPIED_TO, Kind.HEIR_OF), true);
     return lineage
-        .ofKinds(Kind.AFTER_RENAME)
-        .filter(relation -> relation.name().equals(name) && identities.contains(relation.other()))
-        .filter(relation -> !successorsOf(relation.table()).contains(relation.other()))
-        .anyMatch(relation ->
-            identities.contains(relation.table())
-                || lineage.isReplacedBy(relation.other(), relation.table()));
+            .ofKinds(Kind.AFTER_RENAME)
+            .filter(
+                relation -> relation.name().equals(name) && identities.contains(relation.other()))
+            .filter(relation -> !successorsOf(relation.table()).contains(relation.other()))
+            .anyMatch(relation ->
+                identities.contains(relation.table())
+                    || !lineage.hasSucceeded(relation.table(), relation.other())
+                    || lineage.isReplacedBy(relation.other(), relation.table()))
+        || lineage
+            .ofKinds(Kind.COPIED_TO)
+            .anyMatch(copy -> identities.contains(copy.table()) && hasReturnedFrom(name, copy));
+  }
+
+  /// Returns whether a rebuild in place has renamed its table from a name to that of the copy. This identifies a
+  /// temporary name before the copy of a node that runs the same rebuild in separate transactions has arrived.
+  private boolean hasReturnedFrom(String name, Relation copy) {
+    return Collections.indexOfSubList(
+            namesOf(copy.table()), List.of(copy.name(), name, copy.name()))
+        >= 0;
   }
 
   private boolean isCreatedAsHeir(String identity) {
@@ -222,7 +244,8 @@ final class SplitFinder {
         });
   }
 
-  /// Follows the replacements of a table, and counts how many of its rebuilds they stand for.
+  /// Follows the replacements of a table, and counts how many of its rebuilds they stand for. A recorded copy
+  /// that release 0.7.0 has dropped gets no alias, because a replacement on that node is a later rebuild.
   ///
   /// @param recorded the table, and the copies of its rebuilds in place
   /// @param replaced the identity that stands for the one at the index `step`
@@ -235,6 +258,7 @@ final class SplitFinder {
       if (before >= 0 && next < recorded.size()) {
         if (!recorded.contains(replacement.table())
             && !isCopyOfUnrecordedRebuild(replacement.table())
+            && !lineage.hasUnmarkedDrop(recorded.get(next))
             && !replacements().relatives(replaced).contains(recorded.get(next))) {
           found.putIfAbsent(recorded.get(next), replacement.table());
         }
@@ -269,7 +293,8 @@ final class SplitFinder {
               naming,
               lineage.ofKinds(Kind.AFTER_DROP, Kind.AFTER_RENAME).toList(),
               (table, copy) -> lineage.recordsOf(table).containsKey(copy),
-              relation -> lineage.isReplacedBy(relation.other(), relation.table()));
+              relation -> lineage.isReplacedBy(relation.other(), relation.table()),
+              lineage::hasUnmarkedDrop);
     }
     return replacements;
   }

@@ -637,6 +637,21 @@ class ReplayedMigrationTest {
   }
 
   @Test
+  void heirDoesNotTakeTheTemporaryNameOfAnIncompleteReplay() {
+    List<String> rebuild = RebuildOrder.RENAME_FIRST.rebuild(COLUMNS);
+    migrate(a, MigrationUnit.MIGRATION, createAndRebuild(RebuildOrder.RENAME_LAST));
+    migrate(a, MigrationUnit.MIGRATION, List.of(rebuild));
+    run(a, "INSERT INTO t VALUES (1, 'a')");
+    migrate(b, MigrationUnit.STATEMENT, createAndRebuild(RebuildOrder.RENAME_LAST))
+        .forEach(each -> a.apply(List.of(each)));
+    a.apply(rebuildAsEarlierRelease(RebuildOrder.RENAME_LAST));
+    migrate(b, MigrationUnit.STATEMENT, List.of(rebuild.subList(0, 1)))
+        .forEach(each -> a.apply(List.of(each)));
+
+    assertThat(text(a, TABLES)).isEqualTo("t");
+  }
+
+  @Test
   void renamedTableWhoseCopyAnEarlierReleaseHasDroppedSurvivesAReplacingReplay() {
     a.apply(rebuildAsEarlierRelease(CREATE_AND_RENAME, RebuildOrder.RENAME_FIRST));
     run(a, "INSERT INTO t VALUES (1, 'a')");

@@ -21,6 +21,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.FieldSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Three isolated nodes run a random history of migrations, each in its own way, and two of them only
@@ -31,8 +32,11 @@ class SplitTableConvergenceTest {
 
   /// Seeds with rare histories, which reuse the names of columns or make a table look lost.
   private static final long[] RARE_SEEDS = {
-    293, 576, 1_074_407_164, 1_542_370_451, 508_971_555, 1_080_882_564, 2_114_213_941
+    293, 576, 903, 1089, 1_074_407_164, 1_542_370_451, 508_971_555, 1_080_882_564, 2_114_213_941
   };
+
+  /// Seeds whose histories are rare if release 0.7.0 has run the first rebuild.
+  private static final long[] RARE_UPGRADE_SEEDS = {348, 603, 749, 753, 880, 996};
 
   private static final String TABLES =
       "SELECT name FROM sqlite_schema WHERE type = 'table' AND name NOT GLOB '*__vg_*'"
@@ -63,6 +67,16 @@ class SplitTableConvergenceTest {
   @ParameterizedTest
   @MethodSource("seeds")
   void clusterHasTheTableOfTheNodeThatGotFurthest(long seed) {
+    assertConvergence(seed, /* isAlwaysUpgraded= */ false);
+  }
+
+  @ParameterizedTest
+  @FieldSource("RARE_UPGRADE_SEEDS")
+  void upgradedClusterConvergesAfterARareHistory(long history) {
+    assertConvergence(history, /* isAlwaysUpgraded= */ true);
+  }
+
+  private void assertConvergence(long seed, boolean isAlwaysUpgraded) {
     var random = new Random(seed * 0x9E3779B97F4A7C15L);
     var migrations = new RandomMigrations(random);
     String firstDefinition = migrations.definition();
@@ -74,7 +88,7 @@ class SplitTableConvergenceTest {
     var ends =
         new ArrayList<>(List.of(STEPS, random.nextInt(2, STEPS + 1), random.nextInt(2, STEPS + 1)));
     Collections.shuffle(ends, random);
-    boolean isUpgraded = random.nextInt(4) == 0;
+    boolean isUpgraded = random.nextInt(4) == 0 || isAlwaysUpgraded;
     var versions = new ArrayList<Changeset>();
     for (int id = 0; id < ends.size(); id++) {
       Replica node = group.open();
