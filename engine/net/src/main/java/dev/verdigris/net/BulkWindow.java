@@ -36,8 +36,8 @@ final class BulkWindow {
   /// longer route.
   private static final int FUTILE_UPDATES_MAX = 10;
 
-  /// The same for a window that congestion has shrunk. The other connections need time to yield.
-  private static final int SMALL_FUTILE_UPDATES_MAX = 50;
+  /// A round-trip time below this fraction of the previous one shows that a queue is draining.
+  private static final double DRAINING_RATIO = 0.97;
 
   /// The round-trip time above which the target delay counts.
   private long baseRttNanos = Long.MAX_VALUE;
@@ -47,6 +47,7 @@ final class BulkWindow {
   private long pathRttNanos = Long.MAX_VALUE;
 
   private double bytes = SMALL_BYTES;
+  private double lastRttNanos;
   private int futileUpdates;
   private int thinLinkUpdates;
 
@@ -75,16 +76,26 @@ final class BulkWindow {
             : Math.min(bytes * SMALL_GROWTH_MAX, SMALL_BYTES);
     boolean isSmall = bytes < SMALL_BYTES;
 
-    boolean isFutile = rttNanos - baseRttNanos > TARGET_DELAY_NANOS && bytes <= least;
+    // On a thin link, the other connections need time to yield. Until then it overflows, and then
+    // it drains.
+    boolean hasQueue =
+        isSmall && (hasLostPackets || (double) rttNanos < DRAINING_RATIO * lastRttNanos);
+    lastRttNanos = (double) rttNanos;
+    boolean isFutile = rttNanos - baseRttNanos > TARGET_DELAY_NANOS && bytes <= least && !hasQueue;
     futileUpdates = isFutile ? futileUpdates + 1 : 0;
-    if (futileUpdates > (isSmall ? SMALL_FUTILE_UPDATES_MAX : FUTILE_UPDATES_MAX)) {
+    if (futileUpdates > FUTILE_UPDATES_MAX) {
       baseRttNanos = rttNanos;
-      pathRttNanos = bytes <= BYTES_MIN ? rttNanos : pathRttNanos;
+      if (bytes <= BYTES_MIN) {
+        pathRttNanos = rttNanos;
+        thinLinkUpdates = 0;
+        bytes = SMALL_BYTES;
+        return;
+      }
     }
 
     if (isCongested) {
       // The part beyond QUIC's window has no effect, and would take round trips to remove.
-      bytes = Math.min(bytes, quicWindowBytes) * factor(rttNanos, pathRttNanos, 1);
+      bytes = Math.min(bytes, (double) quicWindowBytes) * factor(rttNanos, pathRttNanos, 1);
     } else if (hasDelayed && bytes < quicWindowBytes) {
       bytes *= factor(rttNanos, baseRttNanos, isSmall ? SMALL_GROWTH_MAX : GROWTH_MAX);
     } else {

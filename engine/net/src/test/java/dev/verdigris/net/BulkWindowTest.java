@@ -33,7 +33,6 @@ class BulkWindowTest {
   @Test
   void fillsTheLinkAgainAfterTheRouteHasBecomeLonger() {
     transfer(0.02, 6.25e6);
-    transfer(0.3, 6.25e6); // The window first tests whether it causes the delay itself.
 
     assertThat(transfer(0.3, 6.25e6)).isBetween(0.31, 0.4);
   }
