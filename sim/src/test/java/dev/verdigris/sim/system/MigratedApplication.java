@@ -314,7 +314,7 @@ final class MigratedApplication {
   /// Returns whether a disk has taken along the statement that gives a rebuilt table its name back, while the one
   /// that has taken the name away remains. The statements that are left of that client then leave no table.
   ///
-  /// Later migrations that other hosts have run concurrently do not bring it back, unless they create it anew.
+  /// Later migrations that other hosts have run concurrently do not bring it back, unless they create it again.
   private boolean explainsMissingTable(Vacancy vacancy, TableVersion table, Endpoint node) {
     int number = vacancy.rebuild.number();
     return table.creation() < number
