@@ -287,9 +287,9 @@ class BroadcastTest {
         .toList();
   }
 
-  /// Returns a chunk of a transaction that is bulk data.
   private static final int LAST_BULK_CHUNK = 199;
 
+  /// Returns a chunk of a transaction that is bulk data.
   private static Changeset.Full bulkChunk(long version, int index) {
     return chunk(SELF, version, 500L * index, 500L * index + 499, 99_999);
   }

@@ -76,8 +76,7 @@ final class BulkWindow {
             : Math.min(bytes * SMALL_GROWTH_MAX, SMALL_BYTES);
     boolean isSmall = bytes < SMALL_BYTES;
 
-    // On a thin link, the other connections need time to yield. Until then it overflows, and then
-    // it drains.
+    // Loss or a falling delay shows a queue, which other connections may still be filling.
     boolean hasQueue =
         isSmall && (hasLostPackets || (double) rttNanos < DRAINING_RATIO * lastRttNanos);
     lastRttNanos = (double) rttNanos;
