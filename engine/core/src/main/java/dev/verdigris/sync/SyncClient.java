@@ -6,7 +6,6 @@ import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.ClusterId;
-import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.Dependencies;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.Timestamp;
@@ -61,12 +60,6 @@ public final class SyncClient {
   /// requested elsewhere while it is open.
   static final Duration TIMEOUT_CHECK_PERIOD = Duration.ofSeconds(1);
 
-  /// The most snapshot downloads attempted. If none completes, the client requests changes instead.
-  static final int SNAPSHOTS_MAX = 3;
-
-  /// A node that is following an import takes no snapshot, which would close its clients' connections.
-  private static final Duration SNAPSHOT_PAUSE_AFTER_BULK = Duration.ofHours(1);
-
   private final SyncConfig config;
   private final ActorId self;
 
@@ -88,6 +81,8 @@ public final class SyncClient {
 
   private final SyncWaits waits = new SyncWaits();
   private final RequestPlanner planner;
+  private final SnapshotTrigger snapshots;
+  private final LostHistoryCheck lostHistory;
 
   /// How many other members were up when the last round began.
   private int peerCount;
@@ -104,11 +99,6 @@ public final class SyncClient {
   private @Nullable Moment nextRoundAt;
   private @Nullable Moment lastRoundAt;
 
-  /// The highest local version that has been reported as lost.
-  private DbVersion lostVersionReported = DbVersion.ZERO;
-
-  private @Nullable Moment noSnapshotUntil;
-  private int snapshotAttempts;
   private long sessionsOpened;
   private long rounds;
   private long changesetsReceived;
@@ -142,6 +132,8 @@ public final class SyncClient {
     backoff = new RoundBackoff(config.roundMin(), config.roundMax(), random);
     peerSelector = new SyncPeerSelector(random);
     planner = new RequestPlanner(config, sessions.values(), draining.values());
+    snapshots = new SnapshotTrigger(this.self, localState);
+    lostHistory = new LostHistoryCheck(this.self, localState);
   }
 
   /// Switches to another cluster. Open sessions continue.
@@ -213,7 +205,7 @@ public final class SyncClient {
   public void onBulkPushed(Changeset.Full chunk, Moment now) {
     planner.onBulkPushed(chunk, now);
     if (catchUp.isCaughtUp()) {
-      noSnapshotUntil = now.plus(SNAPSHOT_PAUSE_AFTER_BULK);
+      snapshots.onBulkPushed(now);
     }
   }
 
@@ -546,12 +538,12 @@ public final class SyncClient {
     }
     session.lastActivityAt = now;
     if (changeset.actor().equals(self)) {
-      boolean lost = provesLostHistory(changeset);
-      if (lost) {
-        reportLostHistory(session.peer, changeset, out);
+      Event.HistoryLost lost = lostHistory.onEvidence(session.peer, changeset);
+      if (lost != null) {
+        out.accept(new Effect.EmitEvent(lost));
         close(id, SyncEnd.DONE, out);
       }
-      return !lost;
+      return lost == null;
     }
     lag.onFetched(changeset);
     SyncMessage.State state = session.state;
@@ -602,7 +594,12 @@ public final class SyncClient {
     boolean listsSelf = session.comparedGroups().stream().anyMatch(group -> group.contains(self));
     ActorVersions peerViewOfSelf =
         remote.actors().getOrDefault(self, listsSelf ? ActorVersions.EMPTY : localState.get(self));
-    checkForLostHistory(id, session, peerViewOfSelf, out);
+    Need evidence = lostHistory.evidenceFor(peerViewOfSelf);
+    if (evidence != null) {
+      session.requested.add(evidence);
+      // Requested from every peer, even if another request for it is in flight.
+      request(id, session, List.of(evidence), out);
+    }
     Function<ActorId, RangeSet> offered = actor -> session.peerVersions(remote, actor);
     if (handover != null) {
       // While evidence of lost history is awaited, the peer's versions may be other transactions.
@@ -662,10 +659,7 @@ public final class SyncClient {
     }
     List<Need> needs = Needs.between(localState.state(), remote, self);
     planner.plan(session, needs, waits.isEmpty(), peerCount, now);
-    if (snapshotAttempts < SNAPSHOTS_MAX
-        && state.snapshotBytes() > 0
-        && (noSnapshotUntil == null || now.isAfter(noSnapshotUntil))
-        && isMissingMostData(needs)) {
+    if (state.snapshotBytes() > 0 && snapshots.prefersSnapshotTo(needs, now)) {
       session.snapshotBytes = state.snapshotBytes();
     }
   }
@@ -681,28 +675,10 @@ public final class SyncClient {
     provisional.onWholePeerState(peer, state, now);
   }
 
-  private boolean isMissingMostData(List<Need> needs) {
-    long balance = 0;
-    for (Need need : needs) {
-      balance +=
-          switch (need) {
-            case Need.Whole(_, var versions) -> versions.count();
-            case Need.Part _ -> 1;
-          };
-    }
-    for (Map.Entry<ActorId, ActorVersions> entry : localState.state().actors().entrySet()) {
-      balance -= entry.getKey().equals(self) ? 0 : entry.getValue().completeVersions().count();
-      if (balance < 0) {
-        return false;
-      }
-    }
-    return true;
-  }
-
   private void receiveSnapshot(SyncId id, ClientSession session, Consumer<? super Effect> out) {
     long bytes = session.snapshotBytes;
     session.snapshotBytes = 0;
-    snapshotAttempts++;
+    snapshots.recordAttempt();
     session.isReceivingSnapshot = true;
     for (SyncId other : List.copyOf(sessions.keySet())) {
       if (!other.equals(id)) {
@@ -714,46 +690,6 @@ public final class SyncClient {
 
   private boolean isReceivingSnapshot() {
     return sessions.values().stream().anyMatch(session -> session.isReceivingSnapshot);
-  }
-
-  /// Checks whether the peer claims a later version of this actor than the local head, and requests
-  /// that version as evidence. This covers versions whose epoch no node knows, because they
-  /// date from release 0.1.0.
-  private void checkForLostHistory(
-      SyncId id,
-      ClientSession session,
-      ActorVersions peerViewOfSelf,
-      Consumer<? super Effect> out) {
-    DbVersion last = peerViewOfSelf.head();
-    if (last.isAfter(lostVersionReported) && last.isAfter(localState.get(self).head())) {
-      Need evidence = Needs.evidenceFor(self, last, peerViewOfSelf);
-      session.requested.add(evidence);
-      // Requested from every peer, even if another request for it is in flight.
-      request(id, session, List.of(evidence), out);
-    }
-  }
-
-  /// Returns whether a peer's copy of a local version is one that this node does not have. A
-  /// cleared version counts too, because the peer would not accept another version with that
-  /// number.
-  private boolean provesLostHistory(Changeset ownChangeset) {
-    DbVersion localHead = localState.get(self).head();
-    return switch (ownChangeset) {
-      case Changeset.Full full -> full.version().isAfter(localHead);
-      case Changeset.Cleared(_, var versions) -> versions.last().isAfter(localHead);
-    };
-  }
-
-  private void reportLostHistory(
-      ActorId peer, Changeset ownChangeset, Consumer<? super Effect> out) {
-    lostVersionReported =
-        switch (ownChangeset) {
-          case Changeset.Full full -> full.version();
-          case Changeset.Cleared(_, var versions) -> versions.last();
-        };
-    out.accept(
-        new Effect.EmitEvent(
-            new Event.HistoryLost(peer, lostVersionReported, localState.get(self).head())));
   }
 
   private void request(

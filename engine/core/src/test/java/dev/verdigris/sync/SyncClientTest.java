@@ -321,7 +321,7 @@ class SyncClientTest {
   void fallsBackToChangesAfterRepeatedSnapshotFailures() {
     flush(PEERS);
     var id = FIRST;
-    for (int i = 0; i < SyncClient.SNAPSHOTS_MAX; i++) {
+    for (int i = 0; i < SnapshotTrigger.ATTEMPTS_MAX; i++) {
       stateWithSnapshot(id, 100);
       assertThat(effects).contains(new Effect.ReceiveSnapshot(id, 1_000));
       client.onClosed(id, SyncEnd.BROKEN, effects::add);
