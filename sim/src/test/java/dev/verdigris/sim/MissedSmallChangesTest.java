@@ -91,7 +91,31 @@ class MissedSmallChangesTest {
     assertThat(count("imported")).isZero();
   }
 
+  @Test
+  void syncedDdlWaitsForAnImportThatBroadcastIsStillDelivering() {
+    start(3);
+    cluster.world().network.setBandwidth(LINK);
+    int rows = 2_000;
+
+    importRows(rows, rows);
+    cluster.write(IMPORTER, "CREATE TABLE imported (id INTEGER PRIMARY KEY)");
+    writeSmallChanges();
+
+    for (int step = 0;
+        step < 3_000 && count("sqlite_schema WHERE name = 'imported'") == 0;
+        step++) {
+      cluster.run(Duration.ofMillis(100));
+    }
+    assertThat(count("imported")).isZero();
+    assertThat(count("piece")).isEqualTo(rows);
+  }
+
   private void startWithReaderDown(int hosts) {
+    start(hosts);
+    cluster.crash(READER);
+  }
+
+  private void start(int hosts) {
     var loss =
         new BugInjection() {
           @Override
@@ -103,7 +127,6 @@ class MissedSmallChangesTest {
     cluster.run(SETTLING_TIME);
     writeSmallChanges();
     cluster.awaitConvergence();
-    cluster.crash(READER);
   }
 
   /// The other hosts have the whole import by then, so every session can deliver it.

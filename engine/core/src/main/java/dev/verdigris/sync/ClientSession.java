@@ -4,6 +4,7 @@ import dev.verdigris.model.ActorGroup;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorRecords;
 import dev.verdigris.model.ActorVersions;
+import dev.verdigris.model.Changeset;
 import dev.verdigris.model.Dependencies;
 import dev.verdigris.model.ProvisionalState;
 import dev.verdigris.model.RangeSet;
@@ -122,6 +123,23 @@ final class ClientSession {
     return equalGroups().stream().anyMatch(group -> group.contains(actor))
         ? versionsAtStart(actor)
         : RangeSet.EMPTY;
+  }
+
+  /// Returns whether a changeset is DDL that has overtaken an earlier version of its writer, which broadcast or
+  /// another session is still delivering.
+  ///
+  /// DDL waits only for versions that this peer has, because the others may be lost. Nor does it wait for those that
+  /// this session has requested: they have arrived before it, and one that cannot be stored must not block it for good.
+  ///
+  /// @param stored the writer's versions on this node
+  boolean isPrematureDdl(Changeset changeset, ActorVersions stored) {
+    return changeset instanceof Changeset.Full full
+        && state != null
+        && full.changesSchema()
+        && peerVersions(state.state(), full.actor())
+            .minus(stored.completeVersions())
+            .minus(requested.versionsOf(full.actor()))
+            .intersects(0, full.version().value() - 1);
   }
 
   /// @param stored returns the versions of an actor that the peer is known to have

@@ -55,18 +55,22 @@ final class InFlightRequests {
 
   /// Returns whether every version in the changeset was requested.
   boolean covers(Changeset changeset) {
-    RangeSet requested = wholeVersions.getOrDefault(changeset.actor(), RangeSet.EMPTY);
     return switch (changeset) {
       case Changeset.Full full ->
-          requested.contains(full.version().value())
+          wholeVersions.getOrDefault(full.actor(), RangeSet.EMPTY).contains(full.version().value())
               || !partOf(full.actor(), full.version()).isEmpty();
-      case Changeset.Cleared(var actor, var versions) -> {
-        for (DbVersion version : partialVersions.getOrDefault(actor, new TreeMap<>()).keySet()) {
-          requested = requested.plus(version.value(), version.value());
-        }
-        yield requested.containsAll(versions.first().value(), versions.last().value());
-      }
+      case Changeset.Cleared(var actor, var versions) ->
+          versionsOf(actor).containsAll(versions.first().value(), versions.last().value());
     };
+  }
+
+  /// Returns the versions of an actor of which anything was requested.
+  RangeSet versionsOf(ActorId actor) {
+    RangeSet requested = wholeVersions.getOrDefault(actor, RangeSet.EMPTY);
+    for (DbVersion version : partialVersions.getOrDefault(actor, new TreeMap<>()).keySet()) {
+      requested = requested.plus(version.value(), version.value());
+    }
+    return requested;
   }
 
   private RangeSet partOf(ActorId actor, DbVersion version) {

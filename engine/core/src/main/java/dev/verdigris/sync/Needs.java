@@ -9,6 +9,7 @@ import dev.verdigris.model.VersionRange;
 import dev.verdigris.protocol.Need;
 import dev.verdigris.protocol.SyncState;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 
@@ -28,8 +29,12 @@ public final class Needs {
       if (!entry.getKey().equals(self)) {
         ActorVersions localVersions =
             local.actors().getOrDefault(entry.getKey(), ActorVersions.EMPTY);
+        int first = needs.size();
         addWholeVersions(entry.getKey(), localVersions, entry.getValue(), needs);
         addPartialVersions(entry.getKey(), localVersions, entry.getValue(), needs);
+        needs
+            .subList(first, needs.size())
+            .sort(Comparator.comparing(need -> versionsOf(need).first()));
       }
     }
     return needs;
@@ -84,12 +89,15 @@ public final class Needs {
     return select(need, versions, false);
   }
 
+  private static VersionRange versionsOf(Need need) {
+    return switch (need) {
+      case Need.Whole whole -> whole.versions();
+      case Need.Part part -> VersionRange.single(part.version());
+    };
+  }
+
   private static List<Need> select(Need need, RangeSet versions, boolean keepsListed) {
-    VersionRange range =
-        switch (need) {
-          case Need.Whole whole -> whole.versions();
-          case Need.Part part -> VersionRange.single(part.version());
-        };
+    VersionRange range = versionsOf(need);
     boolean isAnyListed = versions.intersects(range.first().value(), range.last().value());
     if (!isAnyListed || versions.containsAll(range.first().value(), range.last().value())) {
       return isAnyListed == keepsListed ? List.of(need) : List.of();

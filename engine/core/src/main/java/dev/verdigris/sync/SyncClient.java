@@ -525,7 +525,7 @@ public final class SyncClient {
 
   /// Validates a changeset received in a session.
   ///
-  /// @return whether it was requested and may be applied; if not, the session is closed
+  /// @return whether it may be applied. If it was not requested, the session is closed
   public boolean acceptChangeset(
       SyncId id, Changeset changeset, Moment now, Consumer<? super Effect> out) {
     ClientSession session = sessions.get(id);
@@ -544,6 +544,12 @@ public final class SyncClient {
         close(id, SyncEnd.DONE, out);
       }
       return lost == null;
+    }
+    if (session.isPrematureDdl(changeset, localState.get(changeset.actor()))) {
+      grantCredit(id, Effect.GrantSyncCredit.costOf(changeset), now, out);
+      waits.requireAnotherRound();
+      scheduleEarlyRound(now, out);
+      return false;
     }
     lag.onFetched(changeset);
     SyncMessage.State state = session.state;

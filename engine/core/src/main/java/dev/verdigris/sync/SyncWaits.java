@@ -21,6 +21,11 @@ final class SyncWaits {
     waits.put(id, new Wait(end, hasOlderSessions));
   }
 
+  /// Call this when a session has left a version to a later round.
+  void requireAnotherRound() {
+    waits.replaceAll((_, wait) -> new Wait(wait.end(), true));
+  }
+
   boolean isEmpty() {
     return waits.isEmpty();
   }

@@ -5,6 +5,7 @@ import static dev.verdigris.model.Samples.actor;
 import static dev.verdigris.model.Samples.chunk;
 import static dev.verdigris.model.Samples.cleared;
 import static dev.verdigris.model.Samples.completeVersion;
+import static dev.verdigris.model.Samples.schemaChange;
 import static dev.verdigris.protocol.Effect.GrantSyncCredit.costOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,14 +13,9 @@ import dev.verdigris.batching.BatchPolicy;
 import dev.verdigris.intake.Intake.PushResult;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
-import dev.verdigris.model.Change;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
-import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.RangeSet;
-import dev.verdigris.model.Seq;
-import dev.verdigris.model.SeqRange;
-import dev.verdigris.model.SqlValue;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Event;
@@ -73,23 +69,11 @@ class IntakeTest {
     versionVector.publish(pending).forEach(view::update);
   }
 
-  private static Changeset.Full schemaChange(long version) {
-    var key = PackedKey.pack(List.of(SqlValue.of(1)));
-    var row = new Change(Changeset.SCHEMA_TABLE, key, "definition", SqlValue.of(1), 1, 1, Seq.ZERO);
-    return new Changeset.Full(
-        A,
-        new DbVersion(version),
-        List.of(row),
-        SeqRange.upTo(Seq.ZERO),
-        Seq.ZERO,
-        new Timestamp(1));
-  }
-
   @Test
   void schemaChangeIsLeftToSyncIfAFullQueueHasDroppedAnEarlierVersion() {
     Intake intake = intake(2, 100);
-    push(intake, schemaChange(1));
-    push(intake, schemaChange(2));
+    push(intake, schemaChange(A, 1));
+    push(intake, schemaChange(A, 2));
     push(intake, completeVersion(actor(2), 1));
 
     assertThat(flush(intake)).containsExactly(completeVersion(actor(2), 1));
@@ -99,24 +83,24 @@ class IntakeTest {
   @Test
   void schemaChangeIsLeftToSyncIfTheBatchOfAnEarlierVersionHasFailed() {
     Intake intake = intake(100, 100);
-    push(intake, schemaChange(1));
+    push(intake, schemaChange(A, 1));
     flush(intake);
-    push(intake, schemaChange(2));
+    push(intake, schemaChange(A, 2));
     intake.onBatchFinished(true);
 
     assertThat(flush(intake)).isEmpty();
     assertThat(intake.takeLeftToSync()).isTrue();
 
     intake.onBatchFinished(false);
-    push(intake, schemaChange(1));
-    assertThat(push(intake, schemaChange(2))).isEqualTo(PushResult.REQUEUED);
-    assertThat(flush(intake)).containsExactly(schemaChange(1), schemaChange(2));
+    push(intake, schemaChange(A, 1));
+    assertThat(push(intake, schemaChange(A, 2))).isEqualTo(PushResult.REQUEUED);
+    assertThat(flush(intake)).containsExactly(schemaChange(A, 1), schemaChange(A, 2));
   }
 
   @Test
   void schemaChangeIsRelayedButNotAppliedBeforeItsWritersEarlierVersions() {
     Intake intake = intake(100, 100);
-    Changeset.Full drop = schemaChange(2);
+    Changeset.Full drop = schemaChange(A, 2);
 
     assertThat(push(intake, drop)).isEqualTo(Intake.PushResult.FIRST_SEEN);
     assertThat(flush(intake)).isEmpty();

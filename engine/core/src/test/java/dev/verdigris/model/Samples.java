@@ -34,6 +34,19 @@ public final class Samples {
     return chunk(actor, version, 0, 0, 0);
   }
 
+  /// Returns a whole transaction with DDL.
+  public static Changeset.Full schemaChange(ActorId actor, long version) {
+    var key = PackedKey.pack(List.of(SqlValue.of(1)));
+    var row = new Change(Changeset.SCHEMA_TABLE, key, "definition", SqlValue.of(1), 1, 1, Seq.ZERO);
+    return new Changeset.Full(
+        actor,
+        new DbVersion(version),
+        List.of(row),
+        SeqRange.upTo(Seq.ZERO),
+        Seq.ZERO,
+        new Timestamp(1));
+  }
+
   public static Changeset.Cleared cleared(ActorId actor, long first, long last) {
     return new Changeset.Cleared(actor, VersionRange.of(first, last));
   }

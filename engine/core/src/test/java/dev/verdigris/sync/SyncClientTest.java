@@ -11,8 +11,10 @@ import dev.verdigris.model.ClusterId;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.Dependencies;
 import dev.verdigris.model.NodeAddress;
+import dev.verdigris.model.PartialVersion;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.Samples;
+import dev.verdigris.model.Seq;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.model.VersionRange;
 import dev.verdigris.protocol.Effect;
@@ -271,6 +273,55 @@ class SyncClientTest {
     state(FIRST, 10);
 
     assertThat(requested()).containsExactly(whole(5, 5), whole(10, 10), whole(1, 4), whole(6, 9));
+  }
+
+  @Test
+  void ddlIsLeftToAnotherRoundWhileAnotherSessionFetchesAnEarlierVersion() {
+    client.beginWait(9, PEERS, now, effects::add);
+    state(FIRST, 1);
+    state(SECOND, 2);
+    Changeset.Full ddl = Samples.schemaChange(A, 2);
+
+    assertThat(receiveChangeset(SECOND, ddl)).isFalse();
+    assertThat(effects)
+        .contains(new Effect.GrantSyncCredit(SECOND, Effect.GrantSyncCredit.costOf(ddl)));
+
+    store(A, upTo(1));
+    receive(FIRST, new SyncMessage.RequestDone());
+    receive(SECOND, new SyncMessage.RequestDone());
+    flush(PEERS);
+    assertThat(effects).noneMatch(Effect.WaitEnded.class::isInstance);
+    SyncId next = opened().getFirst();
+    state(next, 2);
+    assertThat(receiveChangeset(next, ddl)).isTrue();
+  }
+
+  @Test
+  void ddlDoesNotWaitForAVersionThatItsPeerIsMissing() {
+    flush(PEERS);
+    var withGap =
+        new ActorVersions(new DbVersion(2), RangeSet.of(1, 1), Collections.emptyNavigableMap());
+    receive(
+        FIRST,
+        new SyncMessage.State(Timestamp.ZERO, new SyncState(new TreeMap<>(Map.of(A, withGap)))));
+
+    assertThat(receiveChangeset(FIRST, Samples.schemaChange(A, 2))).isTrue();
+  }
+
+  @Test
+  void ddlFollowsTheRestOfAnEarlierVersionInOneSession() {
+    var half = new PartialVersion(RangeSet.of(0, 4), new Seq(9));
+    store(
+        A,
+        new ActorVersions(
+            new DbVersion(1), RangeSet.EMPTY, new TreeMap<>(Map.of(new DbVersion(1), half))));
+    flush(PEERS);
+
+    state(FIRST, 2);
+
+    assertThat(requested())
+        .containsExactly(new Need.Part(A, new DbVersion(1), RangeSet.of(5, 9)), whole(2, 2));
+    assertThat(receiveChangeset(FIRST, Samples.schemaChange(A, 2))).isTrue();
   }
 
   @Test
