@@ -50,6 +50,7 @@ class LargeClusterTest {
         long steps = Math.abs(host.index % REGIONS - index % REGIONS);
         assertThat(peer.rttMin()).isEqualTo(Duration.ofMillis(2 + 40 * steps));
         assertThat(peer.zone()).isPositive().isEqualTo(cluster.host(index % REGIONS).swim().zone());
+        assertThat(host.swim().isNear(peer.actor())).isEqualTo(steps == 0);
       }
     }
   }
