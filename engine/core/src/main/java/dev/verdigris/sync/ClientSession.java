@@ -47,6 +47,9 @@ final class ClientSession {
   /// The writers of whose backlog the session has planned a part.
   final Set<ActorId> backlogWriters = new TreeSet<>();
 
+  /// The writers of which the session has discarded [premature DDL][#isPrematureDdl].
+  final Set<ActorId> discardedDdlWriters = new TreeSet<>();
+
   final InFlightRequests requested = new InFlightRequests();
 
   GcHorizon peerHorizon = GcHorizon.EMPTY;
@@ -126,17 +129,18 @@ final class ClientSession {
   }
 
   /// Returns whether a changeset is DDL that has overtaken an earlier version of its writer, which broadcast or
-  /// another session is still delivering.
+  /// another session is still delivering, or which this session has discarded.
   ///
-  /// DDL waits only for versions that this peer has, because the others may be lost. Nor does it wait for those that
+  /// DDL waits only for versions that this peer has, because the others may be lost. Nor does it wait for others that
   /// this session has requested: they have arrived before it, and one that cannot be stored must not block it for good.
   ///
   /// @param stored the writer's versions on this node
   boolean isPrematureDdl(Changeset changeset, ActorVersions stored) {
-    return changeset instanceof Changeset.Full full
-        && state != null
-        && full.changesSchema()
-        && peerVersions(state.state(), full.actor())
+    if (!(changeset instanceof Changeset.Full full) || state == null || !full.changesSchema()) {
+      return false;
+    }
+    return discardedDdlWriters.contains(full.actor())
+        || peerVersions(state.state(), full.actor())
             .minus(stored.completeVersions())
             .minus(requested.versionsOf(full.actor()))
             .intersects(0, full.version().value() - 1);

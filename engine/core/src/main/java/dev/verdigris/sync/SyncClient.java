@@ -546,6 +546,7 @@ public final class SyncClient {
       return lost == null;
     }
     if (session.isPrematureDdl(changeset, localState.get(changeset.actor()))) {
+      session.discardedDdlWriters.add(changeset.actor());
       grantCredit(id, Effect.GrantSyncCredit.costOf(changeset), now, out);
       waits.requireAnotherRound();
       scheduleEarlyRound(now, out);

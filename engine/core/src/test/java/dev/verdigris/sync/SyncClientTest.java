@@ -297,6 +297,18 @@ class SyncClientTest {
   }
 
   @Test
+  void ddlDoesNotOvertakeDdlThatItsSessionHasDiscarded() {
+    flush(PEERS);
+    state(FIRST, 1);
+    state(SECOND, 3);
+    assertThat(receiveChangeset(SECOND, Samples.schemaChange(A, 2))).isFalse();
+
+    store(A, upTo(1));
+
+    assertThat(receiveChangeset(SECOND, Samples.schemaChange(A, 3))).isFalse();
+  }
+
+  @Test
   void ddlDoesNotWaitForAVersionThatItsPeerIsMissing() {
     flush(PEERS);
     var withGap =
