@@ -41,7 +41,8 @@ final class PeerSendQueues {
   /// A link has no room for bulk data while its queue is this long.
   private static final Duration QUEUE_DELAY_MAX = Duration.ofMillis(100);
 
-  /// How long an omitted chunk waits for the next one of its version, which then follows in its place.
+  /// How long an omitted chunk waits for the next one of its version, which then follows in its place. While bulk
+  /// data is paused, this is also the interval between such chunks.
   private static final Duration NEXT_CHUNK_TIMEOUT = Duration.ofSeconds(1);
 
   /// Beyond this, a peer learns of a writer's omitted bulk data only in a round of sync.
@@ -86,7 +87,7 @@ final class PeerSendQueues {
     long bytes;
 
     /// Null until the first bulk data.
-    @Nullable BulkAdmission admission;
+    private @Nullable BulkAdmission admission;
 
     /// For each writer, the last rumor that was left to sync, unless a later one was sent. It follows when the
     /// link has room, so that the peer sees the gap without waiting for its next round of sync.
@@ -111,6 +112,13 @@ final class PeerSendQueues {
 
     Link(Peer peer) {
       this.peer = peer;
+    }
+
+    BulkAdmission admission() {
+      if (admission == null) {
+        admission = new BulkAdmission();
+      }
+      return admission;
     }
 
     @Nullable Moment due() {
@@ -146,7 +154,8 @@ final class PeerSendQueues {
   boolean push(
       Peer to, Message.Rumor rumor, BroadcastState state, BatchPolicy batching, Moment now) {
     Link link = link(to);
-    if (state.isBulk && !admits(link, state)) {
+    if (state.isBulk
+        && !link.admission().admits(state.changeset, state.isLate, hasRoom(link), now)) {
       omit(link, new Queued(rumor, state.bytes, true), now);
       return false;
     }
@@ -164,13 +173,6 @@ final class PeerSendQueues {
     return waits;
   }
 
-  private boolean admits(Link link, BroadcastState state) {
-    if (link.admission == null) {
-      link.admission = new BulkAdmission();
-    }
-    return link.admission.admits(state.changeset, !state.isLate && hasRoom(link));
-  }
-
   private boolean hasRoom(Link link) {
     return links.queueDelay(link.peer.address()).compareTo(QUEUE_DELAY_MAX) < 0;
   }
@@ -182,8 +184,12 @@ final class PeerSendQueues {
     if (link.lastOmitted.size() < OMITTED_WRITERS_MAX || link.lastOmitted.containsKey(writer)) {
       link.lastOmitted.put(writer, rumor);
     }
-    boolean endsVersion = chunk.seqs().last().equals(chunk.lastSeq());
-    link.omittedDue = now.plus(endsVersion ? QUEUE_DELAY_MAX : NEXT_CHUNK_TIMEOUT);
+    if (link.admission().isPaused(now) && hasRoom(link)) {
+      link.omittedDue = earlier(link.omittedDue, now.plus(NEXT_CHUNK_TIMEOUT));
+    } else {
+      boolean endsVersion = chunk.seqs().last().equals(chunk.lastSeq());
+      link.omittedDue = now.plus(endsVersion ? QUEUE_DELAY_MAX : NEXT_CHUNK_TIMEOUT);
+    }
     earliest = earlier(earliest, link.omittedDue);
   }
 

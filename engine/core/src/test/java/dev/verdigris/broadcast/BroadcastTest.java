@@ -21,6 +21,7 @@ import dev.verdigris.protocol.TimerKey;
 import dev.verdigris.time.Moment;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
@@ -342,6 +343,29 @@ class BroadcastTest {
     }
 
     assertThat(pushed).containsExactly(bulkChunk(1, LAST_BULK_CHUNK));
+  }
+
+  @Test
+  void linkThatWasFullLeavesBulkDataToSyncForSomeSeconds() {
+    Broadcast broadcast = broadcast(config());
+    broadcast.useLinks(_ -> Duration.ofSeconds(1));
+    broadcast.originate(bulkChunk(1, 0), now);
+    flush(broadcast, peers(1));
+    broadcast.useLinks(Links.UNLIMITED);
+
+    var pushedPerSecond = new int[7];
+    for (int step = 0; step < 35; step++) {
+      now = now.plus(Duration.ofMillis(200));
+      flush(broadcast, peers(1));
+      pushedPerSecond[step / 5] += rumors().size();
+      broadcast.originate(bulkChunk(2 + step, LAST_BULK_CHUNK), now);
+      flush(broadcast, peers(1));
+      pushedPerSecond[step / 5] += rumors().size();
+    }
+
+    // One chunk a second still shows the peer its gap.
+    assertThat(Arrays.copyOf(pushedPerSecond, 4)).containsOnly(1);
+    assertThat(pushedPerSecond[6]).isEqualTo(5);
   }
 
   @Test
