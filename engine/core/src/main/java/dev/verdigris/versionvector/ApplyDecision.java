@@ -12,7 +12,7 @@ import java.util.TreeSet;
 
 /// What the store must do with a changeset before the version vector may record it.
 ///
-/// Only [PendingVersionVector#decide] creates decisions. After carrying one out, the store passes
+/// Only [PendingVersionVector] creates decisions. After carrying one out, the store passes
 /// it to [PendingVersionVector#recordStored]; there is no other way to record another actor's
 /// version.
 public sealed interface ApplyDecision {

@@ -90,6 +90,19 @@ public final class PendingVersionVector {
         Transitions.withCompleteVersions(before, versions));
   }
 
+  /// Decides to buffer a chunk in place of the buffered chunks of its version, which the store must discard.
+  ///
+  /// @param chunk a part of a version that is not complete
+  public ApplyDecision.Buffer decideToReplaceChunks(Changeset.Full chunk) {
+    ActorVersions before = get(chunk.actor());
+    InvariantViolationError.check(
+        before.partials().containsKey(chunk.version()) && !chunk.coversWholeTransaction(),
+        "only a chunk may replace the chunks of a partial version");
+    var progress = new PartialVersion(RangeSet.of(chunk.seqs()), chunk.lastSeq());
+    return new ApplyDecision.Buffer(
+        chunk, progress, before, Transitions.withPartialVersion(before, chunk.version(), progress));
+  }
+
   /// Records that a decision was carried out in the current transaction.
   ///
   /// @throws InvariantViolationError if the actor's versions have changed since the decision was

@@ -80,7 +80,7 @@ public final class RemoteWrites {
 
   public void apply(PendingVersionVector pending, Changeset changeset, Effects effects)
       throws MergeAttemptException {
-    switch (pending.decide(changeset)) {
+    switch (decide(pending, changeset)) {
       case ApplyDecision.AlreadyStored() -> {}
       case ApplyDecision.Merge merge -> {
         if (applyWhole(merge.changeset(), merge.supersedesBuffered(), effects)) {
@@ -104,6 +104,21 @@ public final class RemoteWrites {
         pending.recordStored(clear);
       }
     }
+  }
+
+  /// Two copies of a disk can give different transactions one number. Their chunks must not be joined, which would
+  /// apply a part of each. The later chunk wins, because the other transaction may be lost with its writer.
+  private ApplyDecision decide(PendingVersionVector pending, Changeset changeset) {
+    if (changeset instanceof Changeset.Full chunk
+        && !chunk.coversWholeTransaction()
+        && pending.get(chunk.actor()).partials().containsKey(chunk.version())) {
+      long site = sites.ordinal(chunk.actor());
+      if (buffer.hasOtherTransaction(site, chunk)) {
+        buffer.drop(site, chunk.version());
+        return pending.decideToReplaceChunks(chunk);
+      }
+    }
+    return pending.decide(changeset);
   }
 
   /// Merges or parks a version that arrived in one piece.

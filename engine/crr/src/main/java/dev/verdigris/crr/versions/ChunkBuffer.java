@@ -96,6 +96,14 @@ public final class ChunkBuffer {
     return last < 0 ? null : new Seq(last);
   }
 
+  /// Returns whether the buffer has a chunk with this one's version number, but of another transaction.
+  public boolean hasOtherTransaction(long site, Changeset.Full chunk) {
+    String query =
+        "SELECT ifnull((SELECT ts != ?3 FROM __vg_buffer WHERE site = ?1 AND version = ?2 LIMIT 1),"
+            + " 0)";
+    return sql.query(query, site, chunk.version().value(), chunk.timestamp().ntp64()).number() != 0;
+  }
+
   static ChangesetCodec.Stored decode(byte[] stored) {
     try {
       return ChangesetCodec.decodeWithContext(stored);

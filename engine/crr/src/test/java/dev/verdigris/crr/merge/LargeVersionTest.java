@@ -11,6 +11,7 @@ import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.Seq;
 import dev.verdigris.model.SeqRange;
+import dev.verdigris.model.Timestamp;
 import dev.verdigris.protocol.Need;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -62,7 +63,7 @@ class LargeVersionTest {
     assertThat(joined(two.writtenBy(one.actor()))).isEqualTo(complete);
   }
 
-  /// The other chunk is from a copy of the writer, or from a node that has imported less of the version.
+  /// The other chunk is from a node that has imported less of the version.
   @ParameterizedTest
   @ValueSource(ints = {20, ROWS - 1})
   void chunkWithLowerLastSeqLeavesNoRowsThatTheNodeWouldNotServe(int bufferedUpTo) {
@@ -87,6 +88,45 @@ class LargeVersionTest {
 
     assertThat(two.rows("SELECT count(*) FROM t")).isEqualTo("10");
     assertThat(three.digest()).isEqualTo(two.digest());
+  }
+
+  /// A copy of the writer's disk has given the same number to a transaction of two rows.
+  @Test
+  void chunksOfTwoTransactionsWithOneNumberAreNotJoined() {
+    TestDatabase one = open(TABLE);
+    TestDatabase two = open(TABLE);
+    one.write(FILL);
+    Changeset.Full large = joined(one.written());
+    two.apply(List.of(part(large, 0, 20)));
+
+    two.apply(List.of(rowOfOtherTransaction(large, 1)));
+    assertThat(two.rows("SELECT count(*) FROM t")).isEqualTo("0");
+
+    two.apply(List.of(rowOfOtherTransaction(large, 0)));
+    assertThat(two.rows("SELECT group_concat(id) FROM t")).isEqualTo("101,102");
+  }
+
+  /// Returns a chunk of a later transaction, which has the number of `large` and two of its other rows.
+  private static Changeset.Full rowOfOtherTransaction(Changeset.Full large, int seq) {
+    List<Change> changes =
+        part(large, 100 + seq, 100 + seq).changes().stream()
+            .map(change ->
+                new Change(
+                    change.table(),
+                    change.key(),
+                    change.column(),
+                    change.value(),
+                    change.columnVersion(),
+                    change.causalLength(),
+                    new Seq(seq)))
+            .toList();
+    return new Changeset.Full(
+        large.actor(),
+        large.version(),
+        changes,
+        SeqRange.of(seq, seq),
+        new Seq(1),
+        new Timestamp(large.timestamp().ntp64() + 1));
   }
 
   /// In versions imported from Corrosion, each cell has its own sequence number.
