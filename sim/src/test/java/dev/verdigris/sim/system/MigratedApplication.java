@@ -39,7 +39,7 @@ final class MigratedApplication {
   /// One host's run of a migration.
   ///
   /// @param isComplete false if a later statement has failed
-  /// @param hasCopied false if it has failed before it has copied any row
+  /// @param hasCopied false if it has failed before it has copied any row, or while it copied them back
   private record Run(Write last, boolean isComplete, boolean hasCopied) {
     boolean leavesTable() {
       return isComplete && last.mustSurvive();
@@ -159,6 +159,9 @@ final class MigratedApplication {
           clients.execute(
               node, Stream.concat(Stream.of(FOREIGN_KEYS_OFF), transaction.stream()).toList());
       succeeded = result.response().error() == null;
+      if (transaction.stream().anyMatch(each -> each.contains(" SELECT "))) {
+        hasCopied = succeeded;
+      }
       if (!succeeded) {
         break; // For example, a part of another host's run has arrived.
       }
@@ -173,7 +176,6 @@ final class MigratedApplication {
             new Vacancy(migrations.getLast(), last, result.write(), before.byKey().keySet()));
       }
       last = result.write() == null ? last : result.write();
-      hasCopied |= transaction.stream().anyMatch(each -> each.contains(" SELECT "));
       mayDiscard |= !result.response().notices().isEmpty();
     }
     if (last != null) {
