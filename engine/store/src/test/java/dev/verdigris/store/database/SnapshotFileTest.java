@@ -239,6 +239,29 @@ class SnapshotFileTest {
     }
   }
 
+  /// The previous database has adopted a peer's horizon, but has not synced the rows yet.
+  @Test
+  void resumedActorStaysStaleIfItsPreviousDatabaseCannotJudgeTheRows() {
+    Path joining = directory.resolve("joining.db");
+    try (Replica node = open(database, NODE);
+        Replica joiner = open(joining, OTHER)) {
+      write(node, "DELETE FROM t WHERE id = 1");
+      Replicas.collectTombstones(node);
+      joiner.applySchema(SCHEMA);
+      Peers.compareKeys(joiner, node);
+    }
+    SnapshotFile.removeActorId(snapshot, () -> false);
+
+    assertThat(SnapshotFile.resume(snapshot, OTHER, ANOTHER, joining, clock)).isTrue();
+
+    try (Replica node = open(database, NODE);
+        Replica resumed = open(snapshot, ANOTHER)) {
+      assertThat(rows(resumed)).isEqualTo("1peer1 2peer2");
+      assertThat(resumed.loadGcState().horizon().versionOf(NODE))
+          .isLessThan(node.loadGcState().horizon().versionOf(NODE));
+    }
+  }
+
   @Test
   void resumedActorDoesNotResurrectRowWhoseTombstoneItHasCollected() {
     try (Replica node = open(database, NODE)) {
