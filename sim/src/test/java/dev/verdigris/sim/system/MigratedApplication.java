@@ -304,7 +304,7 @@ final class MigratedApplication {
                 shown,
                 identities(table),
                 cell ->
-                    isRequired(cell, shown)
+                    isRequired(cell, shown, table)
                         && !(placeholderKeys.contains(cell.key())
                             && mayHaveLostToPlaceholder(cell, table)),
                 clients.discarded);
@@ -349,10 +349,10 @@ final class MigratedApplication {
     return write.token != null && node.hasStored(write.token);
   }
 
-  private boolean isRequired(TableHistory.CellWrite cell, Rows shown) {
+  private boolean isRequired(TableHistory.CellWrite cell, Rows shown, TableVersion table) {
     return cell.write().mustSurvive()
         && versionOfWrite.getOrDefault(cell.write(), 0) >= lastReplacement
-        && !(shown.byKey().containsKey(cell.key()) && isListedAsLost(cell));
+        && !(shown.byKey().containsKey(cell.key()) && isListedAsLost(cell, table));
   }
 
   /// Returns the query for the keys of the rows whose stored `phone` is a placeholder.
@@ -375,11 +375,14 @@ final class MigratedApplication {
   /// A rebuild may lose a listed value of a row that it keeps: one for which a placeholder stood, or one whose
   /// write has crossed the move of a split table. A row whose deletion has crossed it returns with the moved values.
   /// Only the writer lists such a write, so it is missing if the writer has replaced its database first.
-  private boolean isListedAsLost(TableHistory.CellWrite cell) {
+  /// No node keeps a write that was overwritten, so the entry of the later write stands for it.
+  private boolean isListedAsLost(TableHistory.CellWrite cell, TableVersion table) {
     boolean isListed = clients.discarded.hasLostInRebuild(cell.key(), cell.value());
     return hasSplitTable()
         ? isListed
             || clients.discarded.hasLostInRebuild(cell.key(), null)
+            || historyOf(table).replacementsOf(cell).stream()
+                .anyMatch(later -> clients.discarded.hasLostInRebuild(later.key(), later.value()))
             || (!cell.isInsert() && ofReplacedDatabases.contains(cell.write()))
         : isListed && cell.column().equals("phone");
   }

@@ -95,6 +95,13 @@ final class TableHistory {
         && writes.stream().noneMatch(each -> each.value == null);
   }
 
+  /// Returns the later writes to a cell that have replaced this one.
+  List<CellWrite> replacementsOf(CellWrite cell) {
+    return writesTo(cell.key, cell.column).stream()
+        .filter(each -> each.replaced.get(cell.write.id))
+        .toList();
+  }
+
   private List<CellWrite> writesTo(String key, String column) {
     return cellsByKey
         .computeIfAbsent(key, _ -> new TreeMap<>())
