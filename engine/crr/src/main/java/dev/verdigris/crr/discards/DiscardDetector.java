@@ -19,7 +19,9 @@ import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.SqlValue;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.sqlite.Statement;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +35,9 @@ public final class DiscardDetector {
   private final long version;
   private final Timestamp time;
   private final @Nullable CausalContext context;
+
+  /// For each dropped table out of which the version moves rows, by identity: the table that receives them.
+  private final Map<String, ReplicatedTable> moveTargets = new HashMap<>();
 
   // The last site that was looked up in the context, and its highest covered version.
   private long lastSite = -1;
@@ -85,7 +90,7 @@ public final class DiscardDetector {
         isLost = true;
         Cause cause = after.isAlive() ? Cause.OVERWRITE : Cause.DELETE;
         isListed |=
-            table.hasColumn(column)
+            (table.hasColumn(column) || moveTargets.containsKey(table.identity()))
                 && addCell(cause, table, key, cells, column, values.valueOf(column), written);
       }
     }
@@ -129,6 +134,9 @@ public final class DiscardDetector {
   ///
   /// @param inserts the version's changes to the target, before they are merged
   public void beforeMove(ReplicatedTable source, ReplicatedTable target, List<Change> inserts) {
+    if (!source.isPresent()) {
+      moveTargets.put(source.identity(), target);
+    }
     for (PackedKey key : inserts.stream().map(Change::key).distinct().toList()) {
       ClockRow clock = ClockRow.find(sql, source, key);
       // If the target has the key, the deletion belongs to an earlier move or to the drop.
@@ -138,7 +146,7 @@ public final class DiscardDetector {
           && ClockRow.find(sql, target, key) == null) {
         add(
             Cause.REVIVED,
-            source.isPresent() ? source : target,
+            source,
             key,
             null,
             side(SqlValue.NULL, clock.site(), clock.version()),
@@ -254,7 +262,8 @@ public final class DiscardDetector {
       @Nullable String column,
       DiscardLog.Side lost,
       @Nullable SqlValue winner) {
-    String name = visibleName(table.name(), table.identity());
+    ReplicatedTable listed = moveTargets.getOrDefault(table.identity(), table);
+    String name = visibleName(listed.name(), listed.identity());
     if (!Names.isInternal(name)) {
       log.add(
           cause,

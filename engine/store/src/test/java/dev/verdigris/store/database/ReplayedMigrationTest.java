@@ -348,6 +348,32 @@ class ReplayedMigrationTest {
     assertOnAll(ROWS, "1,deleted 2,stays");
   }
 
+  /// The updating node drops the original itself, because the copy is live too, and then waits for a sync.
+  @Test
+  void updateThatCrossesTheMoveIsListedAfterItsNodeHasDroppedTheOriginal() {
+    migrate(a, MigrationUnit.MIGRATION, createAndRebuild(RebuildOrder.RENAME_FIRST));
+    List<Changeset> replay =
+        migrate(b, MigrationUnit.STATEMENT, createAndRebuild(RebuildOrder.RENAME_FIRST));
+    run(a, "INSERT INTO t VALUES (1, 'old')");
+    Replica mover = group.open();
+    Peers.sendMissing(a, mover);
+    run(a, "UPDATE t SET name = 'new'");
+    mover.apply(replay);
+    var awaited = Dependencies.of(Map.of(b.actor(), RangeSet.of(1, replay.size())));
+    a.apply(
+        new Effect.Apply(
+            replay.subList(0, 3),
+            List.of(),
+            RangeSet.EMPTY,
+            new ProvisionalState(awaited, Dependencies.NONE)));
+
+    a.apply(Peers.writtenBy(mover));
+
+    assertThat(text(a, "SELECT table_name, column_name, value FROM verdigris_discarded_writes"))
+        .isEqualTo("t,name,new");
+    assertOnAll(ROWS, "1,old");
+  }
+
   /// Lets `a` delete a row and collect its tombstone, and returns a node that still has the row.
   private Replica openStaleNode() {
     run(a, "INSERT INTO t VALUES (1, 'deleted'), (2, 'stays')");
