@@ -666,7 +666,9 @@ public final class SyncClient {
     }
     List<Need> needs = Needs.between(localState.state(), remote, self);
     planner.plan(session, needs, waits.isEmpty(), peerCount, now);
-    if (state.snapshotBytes() > 0 && snapshots.prefersSnapshotTo(needs, now)) {
+    // A snapshot has all actors, and this node may be stale in the groups that the session omits.
+    boolean mayBeStale = !session.hasAllDifferences() && !catchUp.isNew();
+    if (state.snapshotBytes() > 0 && !mayBeStale && snapshots.prefersSnapshotTo(needs, now)) {
       session.snapshotBytes = state.snapshotBytes();
     }
   }

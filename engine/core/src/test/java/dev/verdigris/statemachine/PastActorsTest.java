@@ -154,6 +154,19 @@ class PastActorsTest {
     assertThat(comparing).hasSize(2);
   }
 
+  /// A snapshot would bring the other groups too, without a test for staleness in them.
+  @Test
+  void nodeWithDataTakesNoSnapshotFromASessionThatOmitsGroups() {
+    TestCluster cluster = cluster(12_000, 1);
+    TestCluster.Host client = cluster.hosts.getLast();
+    cluster.snapshotBytes = 1_000;
+    cluster.startAll();
+
+    cluster.runUntil(() -> client.store.versions().size() > 1, Duration.ofMinutes(1));
+
+    assertThat(client.store.versions()).hasSizeBetween(2, 11_999);
+  }
+
   /// Both nodes were away. One has compared its keys with a third node, and has not synced with it.
   @Test
   void nodeIsStaleTowardsAnAdoptedHorizonAlthoughBothLackItsVersions() {

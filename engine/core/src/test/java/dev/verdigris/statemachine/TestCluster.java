@@ -51,6 +51,10 @@ final class TestCluster {
   double pushLoss;
   long syncBytes;
   BiConsumer<Host, Effect> observer = (_, _) -> {};
+
+  /// The size of the snapshot that servers offer, or 0. A request for it fails the test.
+  long snapshotBytes;
+
   private final SplittableRandom random;
   private final ProtocolConfig config;
   private final PriorityQueue<ScheduledTask> tasks =
@@ -264,7 +268,7 @@ final class TestCluster {
       client.streams.put(clientId, this);
       if (server.node != null && connected(client, server)) {
         server.streams.put(serverId, this);
-        deliverInOrder(server, new Input.SyncAccepted(serverId, first));
+        deliverInOrder(server, new Input.SyncAccepted(serverId, first, snapshotBytes));
       } else {
         end(server, SyncEnd.BROKEN);
       }
