@@ -108,9 +108,12 @@ public final class RemoteWrites {
 
   /// Two copies of a disk can give different transactions one number. Their chunks must not be joined, which would
   /// apply a part of each. The later chunk wins, because the other transaction may be lost with its writer.
+  ///
+  /// A version that was imported from Corrosion has no context, and its timestamp can differ between nodes.
   private ApplyDecision decide(PendingVersionVector pending, Changeset changeset) {
     if (changeset instanceof Changeset.Full chunk
         && !chunk.coversWholeTransaction()
+        && chunk.context() != null
         && pending.get(chunk.actor()).partials().containsKey(chunk.version())) {
       long site = sites.ordinal(chunk.actor());
       if (buffer.hasOtherTransaction(site, chunk)) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.verdigris.crr.testing.TestDatabase;
 import dev.verdigris.crr.testing.TestDatabases;
 import dev.verdigris.crr.versions.Chunks;
+import dev.verdigris.model.CausalContext;
 import dev.verdigris.model.Change;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
@@ -126,7 +127,8 @@ class LargeVersionTest {
         changes,
         SeqRange.of(seq, seq),
         new Seq(1),
-        new Timestamp(large.timestamp().ntp64() + 1));
+        new Timestamp(large.timestamp().ntp64() + 1),
+        CausalContext.EMPTY);
   }
 
   /// In versions imported from Corrosion, each cell has its own sequence number.
