@@ -177,8 +177,7 @@ public final class SnapshotFile {
           try (var sql = new EngineSql(connection)) {
             // The versions may have lost deletions, and peers would not notice that the snapshot
             // lacks them. The deletions of other actors are left to a comparison with a peer,
-            // because
-            // the previous database may not have synced the rows that they have deleted.
+            // because the previous database may not have synced the rows that they have deleted.
             long collected = new GcMarks(sql).horizonOf(actor);
             if (collected > 0) {
               GcHorizon horizon = GcHorizon.EMPTY.with(actor, collected);
