@@ -4,11 +4,15 @@ import java.net.InetSocketAddress;
 
 /// The route back to a peer's client socket. Only the peer opens and closes tunnels.
 ///
-/// With a tunnel, this node sends over UDP only once a UDP packet has arrived. So a UDP packet
+/// With a tunnel, this node sends over UDP only in response to UDP packets. So a UDP packet
 /// proves to the peer that both directions work, and a tunnel cannot divert the responses to a peer
 /// that uses UDP. Confined to the socket's event loop.
 final class InboundRoute extends Route {
-  private boolean hasReceivedUdp;
+  /// With a tunnel, each UDP packet from the peer allows this many. That is several times what one QUIC
+  /// acknowledgement usually covers.
+  private static final int RESPONSES_PER_UDP_PACKET = 16;
+
+  private int udpResponsesLeft;
   private int authenticatedConnections;
 
   InboundRoute(Routes routes, InetSocketAddress client) {
@@ -16,7 +20,7 @@ final class InboundRoute extends Route {
   }
 
   void accept(Tunnel tunnel) {
-    hasReceivedUdp = false;
+    udpResponsesLeft = 0;
     attach(tunnel);
   }
 
@@ -35,12 +39,16 @@ final class InboundRoute extends Route {
 
   @Override
   void onUdpPacket() {
-    hasReceivedUdp = true;
+    udpResponsesLeft = RESPONSES_PER_UDP_PACKET;
   }
 
   @Override
-  boolean sendsOverUdp() {
-    return hasReceivedUdp || !hasTunnel();
+  boolean tryAcquireUdp() {
+    if (udpResponsesLeft == 0) {
+      return !hasTunnel();
+    }
+    udpResponsesLeft--;
+    return true;
   }
 
   @Override

@@ -12,7 +12,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// The route to a dialed peer. It opens a tunnel when the peer does not respond, and closes it with
-/// the first UDP packet from the peer. Every packet is also sent over UDP, to elicit that one.
+/// the first UDP packet from the peer. To elicit that one, every packet is also sent over UDP, or one
+/// every few seconds once UDP is reported as blocked.
 ///
 /// Neither QUIC's nor TCP's exponential backoff may delay the first packet after an outage. So while
 /// the peer is silent, the latest packet is repeated at a fixed interval, and a silent tunnel is
@@ -36,6 +37,9 @@ final class OutboundRoute extends Route {
 
   private static final int BLOCKED_PACKETS = 8;
 
+  /// How often a packet tests whether UDP is still blocked.
+  private static final long UDP_TEST_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(2);
+
   private final TransportContext context;
 
   /// The tunnel that is open or connecting.
@@ -44,6 +48,7 @@ final class OutboundRoute extends Route {
   private @Nullable Future<?> timer;
   private long timeoutNanos;
   private int timeouts;
+  private long lastUdpNanos;
 
   /// Whether a UDP packet has arrived since the last dial began.
   private boolean hasReceivedUdp;
@@ -83,7 +88,12 @@ final class OutboundRoute extends Route {
   }
 
   @Override
-  boolean sendsOverUdp() {
+  boolean tryAcquireUdp() {
+    long now = System.nanoTime();
+    if (dialed != null && dialed.isUdpBlocked() && now - lastUdpNanos < UDP_TEST_INTERVAL_NANOS) {
+      return false;
+    }
+    lastUdpNanos = now;
     return true;
   }
 
@@ -168,6 +178,10 @@ final class OutboundRoute extends Route {
       this.udpPort = udpPort;
     }
 
+    boolean isUdpBlocked() {
+      return latePackets == BLOCKED_PACKETS;
+    }
+
     @Override
     public void channelActive(ChannelHandlerContext ctx) {
       if (dialed != this) {
@@ -186,9 +200,9 @@ final class OutboundRoute extends Route {
       if (!hasReceived) {
         hasReceived = true;
         firstReceivedNanos = now;
-      } else if (latePackets < BLOCKED_PACKETS && now - firstReceivedNanos >= BLOCKED_AFTER_NANOS) {
+      } else if (!isUdpBlocked() && now - firstReceivedNanos >= BLOCKED_AFTER_NANOS) {
         latePackets++;
-        if (latePackets == BLOCKED_PACKETS) {
+        if (isUdpBlocked()) {
           context.udpBlocked().add(remote());
         }
       }

@@ -50,8 +50,9 @@ abstract sealed class Route permits InboundRoute, OutboundRoute {
   /// Called for each UDP packet from the remote address, before QUIC has authenticated it.
   abstract void onUdpPacket();
 
-  /// Returns whether the next packet is sent over UDP.
-  abstract boolean sendsOverUdp();
+  /// Returns whether the next packet is sent over UDP, and counts it if so. A firewall drops a packet only
+  /// after it has crossed the link, so a route whose UDP is blocked allows only a few.
+  abstract boolean tryAcquireUdp();
 
   /// Returns the size to which a packet is padded for UDP, which makes a small one unreadable.
   abstract int udpBytesMin();

@@ -99,7 +99,7 @@ final class Routes extends ChannelDuplexHandler {
     Route route = routes.get(packet.recipient());
     if (route != null && packet.content().isReadable()) {
       route.onSend(packet.content());
-      if (!route.sendsOverUdp()) {
+      if (!route.tryAcquireUdp()) {
         packet.release();
         // Not at once, because QUIC may continue to send when the promise completes.
         ctx.executor().execute(promise::trySuccess);

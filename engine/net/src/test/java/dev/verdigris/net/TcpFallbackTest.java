@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class TcpFallbackTest {
   private final Nodes nodes = new Nodes();
@@ -60,6 +61,32 @@ class TcpFallbackTest {
     sendUntil(sender, to, () -> sender.peersWithoutUdp().isEmpty());
     assertThat(sender.stats().dials()).isOne();
     assertThat(sent.unreachable).isEmpty();
+  }
+
+  /// A firewall drops a packet only after it has crossed the link.
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void bulkDataIsNotSentOverUdpOnceThatIsBlocked(boolean atReceiver) throws Exception {
+    var receiver = nodes.startWithTcp(config(Nodes.reservedPort()), received);
+    var sender = nodes.start(MUTUAL_TLS, sent);
+    InetSocketAddress to = receiver.localAddress();
+    var droppedBytes = new AtomicInteger();
+    (atReceiver ? receiver : sender)
+        .filterPackets((_, bytes) -> {
+          droppedBytes.addAndGet(bytes);
+          return false;
+        });
+    sendUntil(sender, to, () -> sender.peersWithoutUdp().contains(to));
+    droppedBytes.set(0);
+
+    sender.sendUni(to, new byte[2 << 20]);
+    try (var stream = sender.openBi(to, Nodes.TIMEOUT)) {
+      stream.finish();
+      assertThat(stream.read(Nodes.TIMEOUT)).hasSize(2 << 20);
+    }
+    await().until(() -> received.frameCount.get() == 1);
+
+    assertThat(droppedBytes).hasValueLessThan(1 << 20);
   }
 
   @Test
