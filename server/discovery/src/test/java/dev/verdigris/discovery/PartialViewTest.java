@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests that a restored or isolated node removes no registration because of what it has not received.
+/// Tests that a joining, restored or isolated node draws no conclusion from what it has not received.
 @Tag("long")
 @Timeout(120)
 class PartialViewTest {
@@ -56,6 +56,42 @@ class PartialViewTest {
   void stopNodes() throws IOException {
     nodes.close();
     refusing.close();
+  }
+
+  /// The package starts a node before `join` gives it peers.
+  @Test
+  void joiningNodeDoesNotServeTheCatalogThatItHadAlone() throws Exception {
+    a.register("{'name':'web'}");
+    TestNode joining = nodes.addStandalone("c").start();
+    joining.register("{'name':'web'}");
+    joining.expect("web", "c/web=passing");
+    joining.stop();
+    joining.joins(a);
+    a.port.isCutOff = true;
+
+    joining.launch();
+
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .during(OBSERVATION)
+        .until(() -> !joining.catalog().isReady());
+    a.port.isCutOff = false;
+    eventually(() -> assertThat(joining.catalog().isReady()).isTrue());
+    assertThat(joining.instances("web")).anyMatch(instance -> instance.startsWith("a/web"));
+  }
+
+  @Test
+  void standaloneNodeWhoseFirstPeerNeverStartsServesItsCatalogAfterTheTimeout() throws Exception {
+    TestNode first = nodes.addStandalone("c").start();
+    first.register("{'name':'web'}");
+    first.expect("web", "c/web=passing");
+    first.stop();
+    first.joins(nodes.addStandalone("d"));
+    first.catchUpTimeout = Duration.ZERO;
+
+    first.start();
+
+    first.expect("web", "c/web=passing");
   }
 
   @Test

@@ -53,10 +53,17 @@ final class TestNodes implements AutoCloseable {
 
   /// Returns a node that has not been started. It joins the nodes that were added before it.
   TestNode add(String name) throws IOException {
-    var node = new TestNode(name, directory.resolve("node-" + nodes.size()));
-    for (TestNode earlier : nodes) {
-      node.joins(earlier);
+    List<TestNode> earlier = List.copyOf(nodes);
+    TestNode node = addStandalone(name);
+    for (TestNode peer : earlier) {
+      node.joins(peer);
     }
+    return node;
+  }
+
+  /// Returns a node that has not been started, and has no bootstrap peers.
+  TestNode addStandalone(String name) throws IOException {
+    var node = new TestNode(name, directory.resolve("node-" + nodes.size()));
     nodes.add(node);
     return node;
   }

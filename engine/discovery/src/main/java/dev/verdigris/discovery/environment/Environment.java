@@ -80,6 +80,12 @@ public interface Environment {
     return isCaughtUp();
   }
 
+  /// Returns whether the database has caught up with its cluster, in this run or an earlier one. A run
+  /// without any peer does not count once the node is given peers.
+  default boolean hasEverCaughtUp() {
+    return true;
+  }
+
   /// Returns whether the changes of peers fail, or have waited for the database for seconds. Does not block.
   default boolean isUnableToApply() {
     return false;

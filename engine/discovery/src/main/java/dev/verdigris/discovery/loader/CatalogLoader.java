@@ -127,7 +127,7 @@ public final class CatalogLoader implements AutoCloseable {
       reader = new CatalogReader(node.store().openReader());
       storedDownNodes = reader.read(CatalogRows::downNodes);
       // Later, the row may be the first of a partial sync.
-      hadStoredCatalog = !isRestoring && hasOwnRow();
+      hadStoredCatalog = !isRestoring && node.hasEverCaughtUp() && hasOwnRow();
     });
     node.followMembership(
         (_, _) -> {},
@@ -270,7 +270,8 @@ public final class CatalogLoader implements AutoCloseable {
     }
   }
 
-  /// A node that cannot catch up quickly may serve what it stored in an earlier run, but not an empty catalog.
+  /// A node that cannot catch up quickly may serve the cluster's catalog from an earlier run. A catalog that
+  /// it had before it joined, or got from a backup, must wait for the catch-up timeout. An empty one is never served.
   private boolean hasCurrentData() {
     return firstLoadNanos != 0
         || node.isCaughtUp()

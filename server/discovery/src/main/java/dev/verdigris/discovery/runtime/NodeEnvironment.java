@@ -142,6 +142,11 @@ record NodeEnvironment(
   }
 
   @Override
+  public boolean hasEverCaughtUp() {
+    return node.catchUp().hasEverCaughtUp();
+  }
+
+  @Override
   public boolean isUnableToApply() {
     return node.isUnableToApply();
   }
