@@ -8,6 +8,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// The short version of `verdigris sim --scenario ageing`: one cycle of its faults, in fewer steps.
 @Tag("long")
+@Tag("extended")
 class AgeingSimulationTest {
   private static final AgeingReport.Meter NO_METER =
       new AgeingReport.Meter() {

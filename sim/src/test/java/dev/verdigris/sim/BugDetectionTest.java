@@ -50,6 +50,7 @@ class BugDetectionTest {
 
   @ParameterizedTest
   @MethodSource("bugs")
+  @Tag("extended")
   void someSeedFailsWithTheSymptom(BugInjection bug, String symptom) {
     Optional<Throwable> failure =
         LongStream.rangeClosed(1, SEEDS)

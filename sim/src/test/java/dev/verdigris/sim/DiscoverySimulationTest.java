@@ -59,6 +59,7 @@ class DiscoverySimulationTest {
         40_798, 44_461, 44_730, 44_772, 44_845, 44_982, 45_127, 45_219, 71_604, 90_104, 100_718
       })
   @Tag("long")
+  @Tag("extended")
   void answersStayWithinTheirBoundsUnderRareCombinationsOfFaults(long seed) {
     assertThat(DiscoveryRun.runLarge(seed).required()).isPositive();
   }
