@@ -38,8 +38,8 @@ import org.jspecify.annotations.Nullable;
 ///    looking for one. This ends the wait of nodes that start together, and of a node that has no
 ///    contacts.
 /// 3. The timeout has elapsed, it covers a peer, and no contact is merely too busy to sync. If this
-///    node started without data, that peer must be caught up: the missing contacts may have the
-///    cluster's only copies.
+///    node started without data, or has only ever run alone, that peer must be caught up: the missing
+///    contacts may have the cluster's only copies.
 ///
 /// If the timeout elapses without such a peer, the node reports that and keeps trying. A node that
 /// is caught up stays so; [LagTracker] measures later lag. See `docs/design/sync.md#catching-up`.
@@ -54,6 +54,10 @@ public final class CatchUpTracker {
   private final CachedSyncState localState;
   private final ProvisionalVersions provisional;
   private final boolean startedWithData;
+
+  /// Whether the data at the start was that of a cluster, and not only of a standalone node.
+  private final boolean startedAsMember;
+
   private final List<PersistedMember> formerMembers;
 
   /// The live peers that have responded to a sync. Cleared once this node is caught up.
@@ -126,7 +130,10 @@ public final class CatchUpTracker {
     this.localState = localState;
     this.provisional = provisional;
     this.timeout = timeout;
-    this.startedWithData = !localState.state().actors().isEmpty();
+    Set<ActorId> writers = localState.state().actors().keySet();
+    this.startedWithData = !writers.isEmpty();
+    boolean hasOtherWriters = writers.stream().anyMatch(writer -> !writer.equals(self));
+    this.startedAsMember = hasOtherWriters || (startedWithData && !formerMembers.isEmpty());
     this.formerMembers = List.copyOf(formerMembers);
   }
 
@@ -364,7 +371,7 @@ public final class CatchUpTracker {
   }
 
   private boolean sufficesAfterTimeout(PeerProgress peer) {
-    return peer.isCovered() && (startedWithData || peer.catchingUp == null);
+    return peer.isCovered() && (startedAsMember || peer.catchingUp == null);
   }
 
   private void updateMembers(List<Peer> peers, Moment now) {

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Test;
 
 class CatchUpTrackerTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
+  private static final ActorId SELF = new ActorId(0, 0);
   private static final ActorId WRITER = new ActorId(0, 99);
   private static final Peer A = peer(1);
   private static final Peer B = peer(2);
@@ -38,14 +39,14 @@ class CatchUpTrackerTest {
 
   private final VersionVectorView view = new VersionVectorView(new TreeMap<>());
   private final ProvisionalVersions provisional =
-      new ProvisionalVersions(new ActorId(0, 0), view, Duration.ofMinutes(1));
+      new ProvisionalVersions(SELF, view, Duration.ofMinutes(1));
   private final List<Effect> effects = new ArrayList<>();
   private CatchUpTracker tracker = tracker();
   private Moment now = Moment.START;
 
   private CatchUpTracker tracker(PersistedMember... former) {
     return new CatchUpTracker(
-        new ActorId(0, 0), new CachedSyncState(view), provisional, TIMEOUT, List.of(former));
+        SELF, new CachedSyncState(view), provisional, TIMEOUT, List.of(former));
   }
 
   private static Peer peer(int number) {
@@ -163,6 +164,33 @@ class CatchUpTrackerTest {
     contacts(A, B);
     tracker.onState(A.actor(), EMPTY, new CatchingUp(List.of(), false));
     assertThat(isCaughtUpAmong(A)).isFalse();
+    now = now.plus(TIMEOUT);
+    assertThat(isCaughtUpAmong(A)).isTrue();
+  }
+
+  /// The package starts a node before `join` gives it peers.
+  @Test
+  void nodesThatHaveOnlyRunAloneDoNotConfirmEachOtherAfterTheTimeout() {
+    view.update(SELF, upTo(5));
+    tracker = tracker();
+    contacts(A, B);
+    tracker.onState(A.actor(), state(1), new CatchingUp(List.of(), false));
+    apply(1);
+    now = now.plus(TIMEOUT);
+    assertThat(isCaughtUpAmong(A)).isFalse();
+    assertThat(effects).containsExactly(new Effect.EmitEvent(new Event.CatchUpTimedOut(TIMEOUT)));
+
+    tracker.onState(B.actor(), state(1), null);
+    assertThat(isCaughtUpAmong(A, B)).as("a member of the cluster has returned").isTrue();
+  }
+
+  @Test
+  void onlyWriterOfAClusterStopsWaitingForAContactAtTheTimeout() {
+    view.update(SELF, upTo(5));
+    var former = new Identity(B.actor(), B.address(), Timestamp.ZERO, ClusterId.DEFAULT);
+    tracker = tracker(new PersistedMember(new MemberUpdate(former, 0, Liveness.ALIVE), null));
+    contacts(A, B);
+    tracker.onState(A.actor(), EMPTY, new CatchingUp(List.of(), false));
     now = now.plus(TIMEOUT);
     assertThat(isCaughtUpAmong(A)).isTrue();
   }
