@@ -70,6 +70,16 @@ class CatchUpTrackerTest {
     tracker.onVersionsChanged(WRITER);
   }
 
+  /// The contact `B` is down, and `A` has data but has not caught up.
+  private void assertTimesOutBesideAJoiningPeer() {
+    contacts(A, B);
+    tracker.onState(A.actor(), state(1), new CatchingUp(List.of(), false));
+    apply(1);
+    now = now.plus(TIMEOUT);
+    assertThat(isCaughtUpAmong(A)).isFalse();
+    assertThat(effects).containsExactly(new Effect.EmitEvent(new Event.CatchUpTimedOut(TIMEOUT)));
+  }
+
   private boolean isCaughtUpAmong(Peer... live) {
     tracker.tick();
     tracker.flush(() -> List.of(live), now, effects::add);
@@ -145,12 +155,7 @@ class CatchUpTrackerTest {
 
   @Test
   void emptyNodesDoNotConfirmEachOtherAfterTheTimeoutEvenIfTheyWriteMeanwhile() {
-    contacts(A, B);
-    tracker.onState(A.actor(), state(1), new CatchingUp(List.of(), false));
-    apply(1);
-    now = now.plus(TIMEOUT);
-    assertThat(isCaughtUpAmong(A)).isFalse();
-    assertThat(effects).containsExactly(new Effect.EmitEvent(new Event.CatchUpTimedOut(TIMEOUT)));
+    assertTimesOutBesideAJoiningPeer();
 
     tracker.onState(A.actor(), state(1), new CatchingUp(List.of(B.actor()), true));
     tracker.onState(B.actor(), EMPTY, new CatchingUp(List.of(A.actor()), true));
@@ -173,12 +178,7 @@ class CatchUpTrackerTest {
   void nodesThatHaveOnlyRunAloneDoNotConfirmEachOtherAfterTheTimeout() {
     view.update(SELF, upTo(5));
     tracker = tracker();
-    contacts(A, B);
-    tracker.onState(A.actor(), state(1), new CatchingUp(List.of(), false));
-    apply(1);
-    now = now.plus(TIMEOUT);
-    assertThat(isCaughtUpAmong(A)).isFalse();
-    assertThat(effects).containsExactly(new Effect.EmitEvent(new Event.CatchUpTimedOut(TIMEOUT)));
+    assertTimesOutBesideAJoiningPeer();
 
     tracker.onState(B.actor(), state(1), null);
     assertThat(isCaughtUpAmong(A, B)).as("a member of the cluster has returned").isTrue();
