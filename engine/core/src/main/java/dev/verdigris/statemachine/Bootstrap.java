@@ -18,9 +18,18 @@ import java.util.random.RandomGenerator;
 ///
 /// The first attempt is immediate. Later ones back off exponentially and then repeat every
 /// [#PAUSE_STEADY] indefinitely, because two halves of a cluster that have forgotten each other can
-/// reconnect only through configured addresses. The interval stays short while this node is
-/// isolated or catching up.
+/// reconnect only through configured addresses. The interval stays shorter while this node is
+/// [looking for someone][Search].
 final class Bootstrap {
+  /// What this node is looking for.
+  enum Search {
+    /// It is isolated or catching up.
+    CLUSTER,
+    /// A bootstrap peer is missing, and may return as a member of another half.
+    BOOTSTRAP_PEER,
+    NOTHING
+  }
+
   static final Duration PAUSE_MIN = Duration.ofSeconds(5);
   static final Duration PAUSE_MAX = Duration.ofMinutes(2);
   static final Duration PAUSE_ISOLATED_MAX = Duration.ofSeconds(20);
@@ -53,17 +62,21 @@ final class Bootstrap {
   }
 
   /// Requests address resolution now and schedules the next attempt.
-  void resolve(boolean isolated, Consumer<? super Effect> out) {
+  void resolve(Search search, Consumer<? super Effect> out) {
     out.accept(new Effect.ResolveBootstrap());
-    out.accept(new Effect.StartTimer(new TimerKey.Bootstrap(), pause(isolated)));
+    out.accept(new Effect.StartTimer(new TimerKey.Bootstrap(), pause(search)));
     attempts++;
   }
 
-  private Duration pause(boolean isolated) {
+  private Duration pause(Search search) {
     Duration pause =
         attempts < GROWING_ATTEMPTS ? PAUSE_MIN.multipliedBy(1L << attempts) : PAUSE_STEADY;
     Duration max =
-        isolated ? PAUSE_ISOLATED_MAX : attempts < GROWING_ATTEMPTS ? PAUSE_MAX : PAUSE_STEADY;
+        switch (search) {
+          case CLUSTER -> PAUSE_ISOLATED_MAX;
+          case BOOTSTRAP_PEER -> PAUSE_MAX;
+          case NOTHING -> attempts < GROWING_ATTEMPTS ? PAUSE_MAX : PAUSE_STEADY;
+        };
     long nanos = (pause.compareTo(max) > 0 ? max : pause).toNanos();
     return Duration.ofNanos((long) (nanos * (1 + JITTER * (2 * random.nextDouble() - 1))));
   }

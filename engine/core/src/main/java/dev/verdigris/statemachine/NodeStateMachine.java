@@ -445,7 +445,13 @@ public final class NodeStateMachine {
   private void runBootstrap(Moment now, Consumer<? super Effect> out) {
     boolean isolated = swim.peerCount() == 0;
     reachability.checkIsolation(isolated, now, out);
-    bootstrap.resolve(isolated || !catchUp.isCaughtUp(), out);
+    if (isolated || !catchUp.isCaughtUp()) {
+      bootstrap.resolve(Bootstrap.Search.CLUSTER, out);
+    } else if (reachability.isBootstrapPeerMissing(swim.self().address(), swim.peers())) {
+      bootstrap.resolve(Bootstrap.Search.BOOTSTRAP_PEER, out);
+    } else {
+      bootstrap.resolve(Bootstrap.Search.NOTHING, out);
+    }
   }
 
   /// This node still announces itself to a removed member's address, because another node may get
@@ -615,7 +621,7 @@ public final class NodeStateMachine {
     syncClient.moveTo(cluster);
     syncServer.moveTo(cluster);
     shared.onClusterChanged(now, out);
-    bootstrap.resolve(true, out);
+    bootstrap.resolve(Bootstrap.Search.CLUSTER, out);
   }
 
   private void leave(Moment now, Consumer<? super Effect> out) {

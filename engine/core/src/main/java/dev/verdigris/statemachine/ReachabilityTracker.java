@@ -4,6 +4,7 @@ import dev.verdigris.model.NodeAddress;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Effect.EmitEvent;
 import dev.verdigris.protocol.Event;
+import dev.verdigris.protocol.Peer;
 import dev.verdigris.time.Moment;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -134,6 +135,16 @@ final class ReachabilityTracker {
         report(name, failure, now, out);
       }
     });
+  }
+
+  /// Returns whether a bootstrap peer is not known to be running. An address that has accepted a
+  /// connection need not be a member's own: it may be that of a load balancer.
+  boolean isBootstrapPeerMissing(NodeAddress self, List<Peer> liveMembers) {
+    var missing = new TreeSet<>(bootstrapTargets);
+    missing.removeAll(connected);
+    missing.remove(self.toString());
+    liveMembers.forEach(member -> missing.remove(member.address().toString()));
+    return !missing.isEmpty() || !unresolvedNames.isEmpty();
   }
 
   /// Reports isolation if a report is due. Call this on every bootstrap attempt.

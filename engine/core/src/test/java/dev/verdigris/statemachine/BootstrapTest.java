@@ -11,6 +11,7 @@ import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.Liveness;
 import dev.verdigris.protocol.MemberUpdate;
 import dev.verdigris.protocol.PersistedMember;
+import dev.verdigris.statemachine.Bootstrap.Search;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,9 +31,9 @@ class BootstrapTest {
     return members;
   }
 
-  private Duration resolve(Bootstrap bootstrap, boolean isolated) {
+  private Duration resolve(Bootstrap bootstrap, Search search) {
     effects.clear();
-    bootstrap.resolve(isolated, effects::add);
+    bootstrap.resolve(search, effects::add);
     assertThat(effects).first().isEqualTo(new Effect.ResolveBootstrap());
     return ((Effect.StartTimer) effects.getLast()).after();
   }
@@ -40,12 +41,13 @@ class BootstrapTest {
   @Test
   void intervalBacksOffToFiveMinutes() {
     var bootstrap = new Bootstrap(List.of(), new SplittableRandom(1));
-    assertThat(resolve(bootstrap, false)).isBetween(Duration.ofSeconds(3), Duration.ofSeconds(7));
+    assertThat(resolve(bootstrap, Search.NOTHING))
+        .isBetween(Duration.ofSeconds(3), Duration.ofSeconds(7));
     for (int i = 1; i < Bootstrap.GROWING_ATTEMPTS; i++) {
-      assertThat(resolve(bootstrap, false)).isLessThan(Duration.ofSeconds(157));
+      assertThat(resolve(bootstrap, Search.NOTHING)).isLessThan(Duration.ofSeconds(157));
     }
     for (int i = 0; i < 100; i++) {
-      assertThat(resolve(bootstrap, false))
+      assertThat(resolve(bootstrap, Search.NOTHING))
           .isBetween(Duration.ofSeconds(209), Duration.ofSeconds(391));
     }
   }
@@ -54,7 +56,19 @@ class BootstrapTest {
   void isolatedNodeKeepsShortInterval() {
     var bootstrap = new Bootstrap(List.of(), new SplittableRandom(1));
     for (int i = 0; i < 100; i++) {
-      assertThat(resolve(bootstrap, true)).isLessThan(Duration.ofSeconds(27));
+      assertThat(resolve(bootstrap, Search.CLUSTER)).isLessThan(Duration.ofSeconds(27));
+    }
+  }
+
+  @Test
+  void missingBootstrapPeerKeepsIntervalAtTwoMinutes() {
+    var bootstrap = new Bootstrap(List.of(), new SplittableRandom(1));
+    for (int i = 0; i < Bootstrap.GROWING_ATTEMPTS; i++) {
+      resolve(bootstrap, Search.NOTHING);
+    }
+    for (int i = 0; i < 100; i++) {
+      assertThat(resolve(bootstrap, Search.BOOTSTRAP_PEER))
+          .isBetween(Duration.ofSeconds(83), Duration.ofSeconds(157));
     }
   }
 

@@ -1,10 +1,12 @@
 package dev.verdigris.statemachine;
 
+import static dev.verdigris.model.Samples.actor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.model.NodeAddress;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Event;
+import dev.verdigris.protocol.Peer;
 import dev.verdigris.time.Moment;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,6 +36,33 @@ class ReachabilityTrackerTest {
 
   private void fail(NodeAddress address, String reason) {
     tracker.onConnectionFailed(address, reason, _ -> true, now, this::recordEvent);
+  }
+
+  @Test
+  void bootstrapPeerIsMissingUnlessItIsALiveMemberOrThisNode() {
+    tracker.onBootstrapResolved(List.of(ANN, BOB), new TreeMap<>(), now, this::recordEvent);
+
+    assertThat(tracker.isBootstrapPeerMissing(ANN, List.of())).isTrue();
+    assertThat(tracker.isBootstrapPeerMissing(ANN, List.of(new Peer(actor(2), BOB, null))))
+        .isFalse();
+  }
+
+  @Test
+  void addressOfLoadBalancerIsMissingOnlyWhileConnectionsFail() {
+    tracker.onBootstrapResolved(List.of(BOB), new TreeMap<>(), now, this::recordEvent);
+
+    tracker.onConnected(BOB, now, this::recordEvent);
+    assertThat(tracker.isBootstrapPeerMissing(ANN, List.of())).isFalse();
+    fail(BOB, "no response");
+    assertThat(tracker.isBootstrapPeerMissing(ANN, List.of())).isTrue();
+  }
+
+  @Test
+  void bootstrapPeerIsMissingWhileItsNameDoesNotResolve() {
+    var unresolved = new TreeMap<>(Map.of("bob:8787", "does not resolve"));
+    tracker.onBootstrapResolved(List.of(), unresolved, now, this::recordEvent);
+
+    assertThat(tracker.isBootstrapPeerMissing(ANN, List.of())).isTrue();
   }
 
   @Test

@@ -31,6 +31,12 @@ public class SystemSimulationTest {
     WholeSystem.check(seed, Coverage.TOTAL);
   }
 
+  /// All bootstrap peers return after the other nodes have forgotten them.
+  @Test
+  void groupsThatHaveForgottenEachOtherReconnect() {
+    WholeSystem.check(1378183041, new Coverage());
+  }
+
   @Test
   void sameSeedGivesSameHistoryAndTrace() {
     Plan plan = Plan.of(1);
