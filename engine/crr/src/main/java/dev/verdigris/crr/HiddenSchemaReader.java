@@ -34,9 +34,7 @@ public final class HiddenSchemaReader {
       var drops = new DropMarks(sql, tables);
       Set<String> droppedTables = drops.tables();
       for (ReplicatedTable table : tables.all()) {
-        if (!table.isPresent()
-            && droppedTables.contains(table.identity())
-            && sql.queryLong(new TableSql(table).countRows()) == 0) {
+        if (!table.isPresent() && !hasData(sql, table, droppedTables.contains(table.identity()))) {
           continue;
         }
         List<String> columns =
@@ -61,6 +59,13 @@ public final class HiddenSchemaReader {
     } finally {
       sql.control("COMMIT");
     }
+  }
+
+  /// The copy of a rebuild in place is not marked as dropped, but leaves no clocks.
+  private static boolean hasData(EngineSql sql, ReplicatedTable table, boolean isDropped) {
+    return isDropped
+        ? sql.queryLong(new TableSql(table).countRows()) > 0
+        : sql.query("SELECT 1 FROM " + Names.quoted(table.clock())).exist();
   }
 
   private static HiddenSchemaStats.Absent absent(

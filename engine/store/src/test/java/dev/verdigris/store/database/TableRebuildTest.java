@@ -4,6 +4,7 @@ import static dev.verdigris.store.database.ReplicaGroup.run;
 import static dev.verdigris.store.database.Rows.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.verdigris.crr.HiddenSchemaReader;
 import dev.verdigris.model.Change;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.sqlite.Connection;
@@ -81,6 +82,14 @@ class TableRebuildTest {
     group.open();
     group.syncAll();
     group.all().forEach(replica -> assertThat(text(replica, query)).isEqualTo(expected));
+  }
+
+  @Test
+  void copyIsNotReportedAsAbsentTable() {
+    b.apply(run(a, rebuild(SAME_COLUMNS, "* FROM t").toArray(String[]::new)));
+
+    assertThat(HiddenSchemaReader.read(a.core().engine().sql()).absent()).isEmpty();
+    assertThat(HiddenSchemaReader.read(b.core().engine().sql()).absent()).isEmpty();
   }
 
   @Test
