@@ -106,6 +106,13 @@ final class DbRecoverCommand extends CliCommand implements Callable<Integer> {
           "Note: the backup lacks these columns, which keep their values or get their defaults: "
               + String.join(", ", result.newColumns()));
     }
+    if (!result.unwrittenColumns().isEmpty()) {
+      lines.add(
+          "Warning: some rows are older than these columns, and have no stored value for them: "
+              + String.join(", ", result.unwrittenColumns())
+              + ". Missing rows get the present default, which is wrong if a migration has changed"
+              + " it since it added the column.");
+    }
     if (result.isDryRun()) {
       lines.add("This was a dry run; no row was changed.");
     }

@@ -130,7 +130,9 @@ public final class DataChecks {
                   + " values are in shadow storage",
               "deploy the same schema files to all nodes and run `verdigris reload`. If DDL has"
                   + " dropped or replaced it, these are late writes, which"
-                  + " `verdigris_discarded_writes` lists on the node that made them"));
+                  + " `verdigris_discarded_writes` lists on the node that made them. If a migration"
+                  + " has lost the table or its rows, `verdigris db recover --dropped` restores"
+                  + " them"));
     }
     if (!schema.parked().isEmpty()) {
       findings.add(

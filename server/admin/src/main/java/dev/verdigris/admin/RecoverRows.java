@@ -96,6 +96,7 @@ public record RecoverRows(
   /// @param selected the number of the backup's rows that match the condition
   /// @param ignoredColumns the backup's columns that the table no longer has
   /// @param newColumns the table's columns that the backup lacks
+  /// @param unwrittenColumns those for which it has no value in some of the selected rows
   public record Result(
       String table,
       boolean isDryRun,
@@ -103,7 +104,8 @@ public record RecoverRows(
       long inserted,
       long updated,
       List<String> ignoredColumns,
-      List<String> newColumns)
+      List<String> newColumns,
+      List<String> unwrittenColumns)
       implements AdminReply {
     public long unchanged() {
       return selected - inserted - updated;
@@ -119,6 +121,9 @@ public record RecoverRows(
       json.put("unchanged", unchanged());
       json.put("ignored_columns", ignoredColumns);
       json.put("new_columns", newColumns);
+      if (!unwrittenColumns.isEmpty()) {
+        json.put("unwritten_columns", unwrittenColumns);
+      }
     }
 
     public static Result fromJson(@Nullable Object json) {
@@ -129,7 +134,8 @@ public record RecoverRows(
           JsonFields.number(json, "inserted"),
           JsonFields.number(json, "updated"),
           JsonFields.texts(json, "ignored_columns"),
-          JsonFields.texts(json, "new_columns"));
+          JsonFields.texts(json, "new_columns"),
+          JsonFields.texts(json, "unwritten_columns"));
     }
   }
 }

@@ -133,7 +133,8 @@ final class RowOperations {
                   report.inserted(),
                   report.updated(),
                   report.ignoredColumns(),
-                  report.newColumns()));
+                  report.newColumns(),
+                  report.unwrittenColumns()));
           return;
         } catch (TimeoutException _) {
           replies.send(

@@ -52,6 +52,9 @@ final class RecoveredTable {
   /// The backup's column ID for each current column ID that has one.
   private final SortedMap<Integer, Integer> sourceColumns = new TreeMap<>();
 
+  /// The current IDs of the columns for which a compared row of the backup has had no value.
+  private final BitSet unwrittenColumns = new BitSet();
+
   private RecoveredTable(
       EngineSql backupSql,
       Tables backupTables,
@@ -194,6 +197,12 @@ final class RecoveredTable {
         .toList();
   }
 
+  /// Returns the columns that the backup has only in shadow storage, and not for every row compared so
+  /// far. Such a row showed the column's original default, which was lost with the table's definition.
+  List<String> unwrittenColumns() {
+    return unwrittenColumns.stream().mapToObj(current.columns()::get).toList();
+  }
+
   /// Visits the keys of the backup's rows that match a condition.
   ///
   /// @throws IllegalArgumentException if the condition is invalid
@@ -279,6 +288,8 @@ final class RecoveredTable {
     sourceColumns.forEach((to, from) -> {
       if (row.containsKey(from)) {
         values.put(to, row.get(from));
+      } else {
+        unwrittenColumns.set(to);
       }
     });
     return values;

@@ -54,16 +54,19 @@ public final class TableRecovery {
   /// @param updated the number of those that had other values
   /// @param ignoredColumns the backup's columns that the table no longer has
   /// @param newColumns the table's columns that the backup lacks
+  /// @param unwrittenColumns those for which it has no value in some of the selected rows
   public record Report(
       String table,
       long selected,
       long inserted,
       long updated,
       List<String> ignoredColumns,
-      List<String> newColumns) {
+      List<String> newColumns,
+      List<String> unwrittenColumns) {
     public Report {
       ignoredColumns = List.copyOf(ignoredColumns);
       newColumns = List.copyOf(newColumns);
+      unwrittenColumns = List.copyOf(unwrittenColumns);
     }
   }
 
@@ -161,7 +164,8 @@ public final class TableRecovery {
         writer.inserted(),
         writer.updated(),
         table.ignoredColumns(),
-        table.newColumns());
+        table.newColumns(),
+        table.unwrittenColumns());
   }
 
   private void requireRunning() {

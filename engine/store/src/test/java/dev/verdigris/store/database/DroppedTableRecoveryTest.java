@@ -31,6 +31,8 @@ class DroppedTableRecoveryTest {
       write(store, "INSERT INTO t VALUES (1, 'a', 1, 0), (2, 'b', 2, 0), (3, 'deleted', 3, 0)");
       write(store, "DELETE FROM t WHERE id = 3", "ALTER TABLE t RENAME name TO title");
       write(store, "ALTER TABLE t DROP n", "ALTER TABLE t ADD n INT", "UPDATE t SET n = id + 10");
+      write(store, "ALTER TABLE t ADD role TEXT DEFAULT 'admin'");
+      write(store, "UPDATE t SET role = 'editor' WHERE id = 2");
       write(behind, "DROP TABLE t");
       replicate(behind, store);
     }
@@ -60,6 +62,24 @@ class DroppedTableRecoveryTest {
 
     assertThat(select(store, "SELECT * FROM t")).containsExactly("[1,\"a\",11]", "[2,\"b\",12]");
     assertThat(report.ignoredColumns()).contains("extra");
+    assertThat(report.unwrittenColumns()).isEmpty();
+  }
+
+  @Test
+  void columnIsReportedIfOlderRowGetsItsPresentDefault() {
+    write(store, "ALTER TABLE t ADD role TEXT DEFAULT 'guest'");
+
+    TableRecovery.Report report = recover("t", null);
+
+    assertThat(select(store, "SELECT role FROM t")).containsExactly("[\"guest\"]", "[\"editor\"]");
+    assertThat(report.unwrittenColumns()).containsExactly("role");
+  }
+
+  @Test
+  void columnIsNotReportedIfEverySelectedRowHasItsValue() {
+    write(store, "ALTER TABLE t ADD role TEXT DEFAULT 'guest'");
+
+    assertThat(recover("t", "id = 2").unwrittenColumns()).isEmpty();
   }
 
   @Test
