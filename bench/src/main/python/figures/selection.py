@@ -42,7 +42,7 @@ DATABASE = {
         for name, title in EVENTS.items()
     },
     "process start to first response": "Restart to the first response, s",
-    "resident memory of a node, under load": "Memory per node under load, MiB",
+    "resident memory of a node, under load": "Memory per node after 6 s of writes, MiB",
 }
 HOSTS_FAIL = "a third of the hosts fail, s"
 ROUTING = {
@@ -72,7 +72,7 @@ SQLITE = "plain SQLite"
 SMALL_CLUSTER = 5
 WRONG_ANSWERS = {
     "total": "Wrong DNS answers under faults, instance-seconds",
-    "starts": "Of those, in the restart tests",
+    "starts": "Of those, in restarts of all agents or of a throttled one",
 }
 
 # The README's rows: against each product, some that Verdigris wins and some that it loses.
@@ -92,6 +92,8 @@ HEADLINE = [
     "20 writes/s: CPU of all nodes per write, µs",
     "200 writes/s: write to event, p99, ms",
     "200 writes/s: CPU of all nodes per write, µs",
+    "500 writes/s: write to event, p99, ms",
+    "500 writes/s: CPU of all nodes per write, µs",
     DATABASE["resident memory of a node, under load"],
     DATABASE["single-row writes, 16 clients"],
 ]
