@@ -34,7 +34,9 @@ public final class HiddenSchemaReader {
       var drops = new DropMarks(sql, tables);
       Set<String> droppedTables = drops.tables();
       for (ReplicatedTable table : tables.all()) {
-        if (!table.isPresent() && !hasData(sql, table, droppedTables.contains(table.identity()))) {
+        if (!table.isPresent()
+            && (droppedTables.contains(table.identity()) || drops.isErasedCopy(table))
+            && sql.queryLong(new TableSql(table).countRows()) == 0) {
           continue;
         }
         List<String> columns =
@@ -59,13 +61,6 @@ public final class HiddenSchemaReader {
     } finally {
       sql.control("COMMIT");
     }
-  }
-
-  /// The copy of a rebuild in place is not marked as dropped, but leaves no clocks.
-  private static boolean hasData(EngineSql sql, ReplicatedTable table, boolean isDropped) {
-    return isDropped
-        ? sql.queryLong(new TableSql(table).countRows()) > 0
-        : sql.query("SELECT 1 FROM " + Names.quoted(table.clock())).exist();
   }
 
   private static HiddenSchemaStats.Absent absent(

@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 /// Request `{"Recover":{"from":PATH,"table":T,"where":SQL,"dry_run":false}}`:
 /// [Recovers rows](../operations/recovery.md#undo-a-wrong-delete-or-update). Sends `{stage, rows}`
 /// twice per second, then
-/// `{table, dry_run, selected, inserted, updated, unchanged, ignored_columns, new_columns}`. With
+/// `{table, dry_run, selected, inserted, updated, unchanged, ignored_columns, new_columns}`, with
+/// `unwritten_columns` if some rows have no stored value for a column. With
 /// `"only_missing":true`, existing rows keep their values. `"dropped":IDENTITY` reads
 /// [a dropped table](recovery.md#recover-a-table-that-a-migration-has-lost). Closing
 /// the connection cancels it.

@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
 public final class DropMarks {
   private static final String TABLE_KIND = "TABLE DROPPED";
   private static final String COLUMN_KIND = "COLUMN DROPPED";
+  private static final String COPY_KIND_PREFIX = "TABLE AFTER RENAME ";
+  private static final String COPY_NAME = "copied to";
 
   private final EngineSql sql;
   private final @Nullable ReplicatedTable schema;
@@ -24,6 +26,12 @@ public final class DropMarks {
   /// Returns the identities of the dropped tables.
   public Set<String> tables() {
     return Set.copyOf(select("SELECT %2$s FROM %1$s WHERE %3$s = ?1", TABLE_KIND));
+  }
+
+  /// Returns whether a rebuild in place has used a table as its copy, which it does not mark as dropped.
+  public boolean isErasedCopy(ReplicatedTable table) {
+    String query = "SELECT %2$s FROM %1$s WHERE %3$s = ?1 AND %4$s = ?2";
+    return !select(query, COPY_KIND_PREFIX + table.identity(), COPY_NAME).isEmpty();
   }
 
   /// Returns whether a table has rows that no node has deleted. Those of a dropped table are in
