@@ -2,11 +2,13 @@ package dev.verdigris.sim;
 
 import dev.verdigris.crr.types.ChunkSink;
 import dev.verdigris.deletion.LocalRows;
+import dev.verdigris.fork.Branch;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.ProvisionalState;
+import dev.verdigris.model.RangeSet;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.EpochState;
 import dev.verdigris.protocol.GcHorizon;
@@ -76,6 +78,10 @@ interface HostStore extends AutoCloseable {
 
   default EpochState loadEpochs() {
     return EpochState.NONE;
+  }
+
+  default List<Branch> unmarkedBranches(ActorId actor, RangeSet reissued) {
+    return List.of();
   }
 
   /// Returns and clears the local commits that [#apply] made to resolve rows whose foreign key

@@ -1,5 +1,6 @@
 package dev.verdigris.sim;
 
+import dev.verdigris.fork.Branch;
 import dev.verdigris.fork.Reissuer;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
@@ -421,12 +422,10 @@ final class SimProcess {
     var reissuer = new Reissuer(reissue.newActor(), versions::add);
     reissue.contested().forEach(need -> host.store.read(need, reissuer::add));
     DbVersion head = reissuer.finish();
-    for (Changeset.Full version : versions) {
-      SortedMap<ActorId, ActorVersions> updated =
-          host.store.apply(new Effect.Apply(List.of(version)));
-      updated.forEach(host.checker::updated);
-      publishResolutions();
-      handle(new Input.VersionsReloaded(updated));
+    versions.forEach(version -> mergeDirectly(new Effect.Apply(List.of(version))));
+    List<Branch> branches = host.store.unmarkedBranches(reissue.forked(), reissue.versions());
+    if (!branches.isEmpty()) {
+      mergeDirectly(reissuer.markers(branches));
     }
     var chunks = new ArrayList<Changeset>();
     if (!versions.isEmpty()) {
@@ -437,6 +436,13 @@ final class SimProcess {
         new Input.Reissued(
             true,
             !chunks.isEmpty() && chunks.getLast() instanceof Changeset.Full last ? last : null));
+  }
+
+  private void mergeDirectly(Effect.Apply batch) {
+    SortedMap<ActorId, ActorVersions> updated = host.store.apply(batch);
+    updated.forEach(host.checker::updated);
+    publishResolutions();
+    handle(new Input.VersionsReloaded(updated, batch.epochs()));
   }
 
   private void apply(Effect.Apply effect) {

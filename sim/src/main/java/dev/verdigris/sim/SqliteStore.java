@@ -3,11 +3,13 @@ package dev.verdigris.sim;
 import dev.verdigris.crr.reap.Reaper;
 import dev.verdigris.crr.types.ChunkSink;
 import dev.verdigris.deletion.LocalRows;
+import dev.verdigris.fork.Branch;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.ProvisionalState;
+import dev.verdigris.model.RangeSet;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.EpochState;
 import dev.verdigris.protocol.GcHorizon;
@@ -211,6 +213,11 @@ class SqliteStore implements HostStore {
   @Override
   public EpochState loadEpochs() {
     return replica().loadEpochs();
+  }
+
+  @Override
+  public List<Branch> unmarkedBranches(ActorId actor, RangeSet reissued) {
+    return replica().unmarkedBranches(actor, reissued);
   }
 
   @Override

@@ -1,14 +1,11 @@
 package dev.verdigris.sim;
 
-import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.model.Position;
 import dev.verdigris.protocol.WaitGoal;
 import dev.verdigris.sim.fault.FaultyStores;
-import dev.verdigris.store.Commit;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -76,18 +73,7 @@ class ForkedOverwriteSimulationTest {
   }
 
   private static Position write(SimCluster cluster, int index, String sql) {
-    SimHost host = cluster.world().hosts.get(index);
-    var tokens = new ArrayList<Position>();
-    requireNonNull(host.process())
-        .transact(
-            1,
-            () -> {
-              Commit commit = requireNonNull(host.store.transact(List.of(Workload.Sql.of(sql))));
-              tokens.add(new Position(host.actor, commit.epochId(), commit.version().value()));
-              return commit;
-            });
-    cluster.run(SYNC_TIME);
-    return tokens.getFirst();
+    return new TokenClient(cluster).write(index, sql, SYNC_TIME);
   }
 
   private static WaitGoal applied(Position token) {
@@ -97,21 +83,6 @@ class ForkedOverwriteSimulationTest {
   /// Returns the reader's value at the moment when a wait on a host succeeds, or nothing if it fails.
   private static List<String> valueOnReaderAfter(
       SimCluster cluster, int index, WaitGoal goal, Duration timeout) {
-    var values = new ArrayList<String>();
-    requireNonNull(cluster.world().hosts.get(index).process())
-        .await(
-            goal,
-            timeout,
-            ended -> {
-              if (ended.isSatisfied()) {
-                values.add(
-                    cluster
-                        .query(READER, "SELECT name FROM service WHERE id = 1")
-                        .getFirst()
-                        .getFirst());
-              }
-            });
-    cluster.run(timeout.plusSeconds(1));
-    return values;
+    return new TokenClient(cluster).nameAfter(index, goal, timeout, READER);
   }
 }

@@ -26,7 +26,7 @@ final class InputCodes {
       case Input.EpochRenewed(var epoch) -> kind(60, epoch.first());
       case Input.LocalChunkRead(var chunk) -> kind(23, chunk.changes().size());
       case Input.Applied(var versionVector, _) -> kind(24, versionVector.size());
-      case Input.VersionsReloaded(var versionVector) -> kind(35, versionVector.size());
+      case Input.VersionsReloaded(var versionVector, _) -> kind(35, versionVector.size());
       case Input.Reissued(var succeeded, _) -> kind(37, succeeded ? 1 : 0);
       case Input.ApplyFailed _ -> kind(31, 0);
       case Input.SyncAccepted(_, var first, _) -> kind(25, first.digest() & 0xffff);

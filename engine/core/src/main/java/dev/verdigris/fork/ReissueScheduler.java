@@ -2,14 +2,11 @@ package dev.verdigris.fork;
 
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.RangeSet;
-import dev.verdigris.model.VersionRange;
 import dev.verdigris.protocol.Effect;
-import dev.verdigris.protocol.Need;
 import dev.verdigris.time.HybridClock;
 import dev.verdigris.time.Moment;
 import dev.verdigris.versionvector.VersionVectorView;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -141,11 +138,7 @@ final class ReissueScheduler {
       ActorId actor = waiting.getFirst();
       RangeSet numbers = pending(actor);
       running = new Job(actor, numbers);
-      var needs = new ArrayList<Need>();
-      for (RangeSet.Range range : numbers.ranges()) {
-        needs.add(new Need.Whole(actor, VersionRange.of(range.first(), range.last())));
-      }
-      out.accept(new Effect.Reissue(needs, unusedActorAbove(actor)));
+      out.accept(new Effect.Reissue(actor, numbers, unusedActorAbove(actor)));
     }
   }
 

@@ -4,9 +4,14 @@ import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Change;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
+import dev.verdigris.model.Epoch;
+import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.Seq;
 import dev.verdigris.model.SeqRange;
+import dev.verdigris.model.VersionRange;
+import dev.verdigris.protocol.Effect;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -81,6 +86,20 @@ public final class Reissuer {
   public DbVersion finish() {
     flush();
     return head;
+  }
+
+  /// Returns the batch with the markers of these branches, which follow the last version. Call it after
+  /// [#finish], and only if there is a branch.
+  public Effect.Apply markers(List<Branch> branches) {
+    var epochs = new ArrayList<Epoch>();
+    // In any other order, the epochs would look like a fork.
+    for (Branch branch :
+        branches.stream().sorted(Comparator.comparingLong(Branch::markerId)).toList()) {
+      epochs.add(branch.marker(actor, head.value() + 1 + epochs.size()));
+    }
+    var versions = VersionRange.of(head.value() + 1, head.value() + epochs.size());
+    return new Effect.Apply(
+        List.of(new Changeset.Cleared(actor, versions)), epochs, RangeSet.EMPTY);
   }
 
   private void flush() {

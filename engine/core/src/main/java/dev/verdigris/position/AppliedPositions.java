@@ -1,10 +1,13 @@
 package dev.verdigris.position;
 
+import dev.verdigris.fork.Branch;
 import dev.verdigris.fork.ForkDetector;
+import dev.verdigris.model.ActorGroup;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.Epoch;
 import dev.verdigris.model.Position;
+import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.VersionRange;
 import dev.verdigris.versionvector.ProvisionalVersions;
 import dev.verdigris.versionvector.VersionVectorView;
@@ -24,10 +27,24 @@ record AppliedPositions(
     ForkDetector forks,
     RecoveryBarriers barriers) {
   boolean contains(Position position) {
-    return contains(position, barriers::hasPassed);
+    return contains(position, barriers::hasPassed) && !mayBeLost(position);
   }
 
-  /// Like [#contains(Position)], but does not wait for a forked writer that is down. That suffices for a
+  /// Returns whether the position has contested versions, and no node is known to have reissued those of its epoch.
+  private boolean mayBeLost(Position position) {
+    RangeSet contested =
+        forks
+            .contested(position.actor())
+            .intersect(RangeSet.of(firstVersion(position), position.version()));
+    if (contested.isEmpty() || isEpochDropped(position)) {
+      return false;
+    }
+    var branch =
+        new Branch(position.actor(), position.epoch(), contested.ranges().getLast().last());
+    return versions.records().stream(ActorGroup.ALL).noneMatch(branch::isMarkedBy);
+  }
+
+  /// Like [#contains(Position)], but waits neither for a forked writer that is down nor for a marker. That suffices for a
   /// live member which has the position itself.
   boolean containsCopiesOfLiveMembers(Position position) {
     return contains(
@@ -63,8 +80,11 @@ record AppliedPositions(
         return first;
       }
     }
-    boolean wasDropped =
-        epochs.size() == Epoch.PER_ACTOR_MAX && position.epoch() < epochs.iterator().next().id();
-    return wasDropped ? 1 : 0;
+    return isEpochDropped(position) ? 1 : 0;
+  }
+
+  private boolean isEpochDropped(Position position) {
+    Collection<Epoch> epochs = forks.epochs(position.actor());
+    return epochs.size() == Epoch.PER_ACTOR_MAX && position.epoch() < epochs.iterator().next().id();
   }
 }

@@ -177,8 +177,10 @@ final class RecoveryBarriers {
     return complete.contains(1) ? complete.ranges().getFirst().last() : 0;
   }
 
-  /// The actors of reissued versions have no epochs, and rank as the newest.
+  /// The actors of reissued versions have no epochs, or only the markers after them, and rank as the newest.
   private static long newestEpoch(ActorRecord record) {
-    return record.epochs().isEmpty() ? Long.MAX_VALUE : record.epochs().getLast().id();
+    return record.epochs().isEmpty() || record.epochs().getFirst().first() > 1
+        ? Long.MAX_VALUE
+        : record.epochs().getLast().id();
   }
 }

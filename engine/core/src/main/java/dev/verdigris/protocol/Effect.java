@@ -8,6 +8,7 @@ import dev.verdigris.model.Epoch;
 import dev.verdigris.model.NodeAddress;
 import dev.verdigris.model.ProvisionalState;
 import dev.verdigris.model.RangeSet;
+import dev.verdigris.model.VersionRange;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -73,11 +74,15 @@ public sealed interface Effect {
     }
   }
 
-  /// Reads contested versions and merges their surviving changes again, as versions of `newActor`.
+  /// Reads contested versions and merges their surviving changes again, as versions of `newActor`,
+  /// followed by the markers of their [branches][dev.verdigris.fork.Branch].
   /// The results are any number of [Input.VersionsReloaded] and then one [Input.Reissued].
-  record Reissue(List<Need> contested, ActorId newActor) implements Effect {
-    public Reissue {
-      contested = List.copyOf(contested);
+  record Reissue(ActorId forked, RangeSet versions, ActorId newActor) implements Effect {
+    /// Returns what to read.
+    public List<Need> contested() {
+      return versions.ranges().stream()
+          .<Need>map(range -> new Need.Whole(forked, VersionRange.of(range.first(), range.last())))
+          .toList();
     }
   }
 

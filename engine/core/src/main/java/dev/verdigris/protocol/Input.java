@@ -4,6 +4,7 @@ import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.ClusterId;
+import dev.verdigris.model.Epoch;
 import dev.verdigris.model.NodeAddress;
 import java.util.Collections;
 import java.util.List;
@@ -67,9 +68,16 @@ public sealed interface Input {
   /// or versions were reissued. This input is ordered with [Applied].
   ///
   /// @param versions the new state of actors other than the local one
-  record VersionsReloaded(SortedMap<ActorId, ActorVersions> versions) implements Input {
+  /// @param epochs those that were stored with them
+  record VersionsReloaded(SortedMap<ActorId, ActorVersions> versions, List<Epoch> epochs)
+      implements Input {
     public VersionsReloaded {
       versions = Collections.unmodifiableSortedMap(new TreeMap<>(versions));
+      epochs = List.copyOf(epochs);
+    }
+
+    public VersionsReloaded(SortedMap<ActorId, ActorVersions> versions) {
+      this(versions, List.of());
     }
   }
 

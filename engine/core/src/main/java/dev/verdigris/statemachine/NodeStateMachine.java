@@ -251,7 +251,8 @@ public final class NodeStateMachine {
         hasParked = parked;
         onApplied(changed, now, out);
       }
-      case Input.VersionsReloaded(var versionsByActor) -> {
+      case Input.VersionsReloaded(var versionsByActor, var epochs) -> {
+        onEpochs(epochs, now, out);
         updateVersions(versionsByActor, now, out);
         handover.onVersionsCreated();
       }

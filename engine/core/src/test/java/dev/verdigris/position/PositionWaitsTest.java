@@ -99,6 +99,32 @@ class PositionWaitsTest {
   }
 
   @Test
+  void contestedPositionNeedsAMarkerOfItsVersionAndEverythingBeforeThatMarker() {
+    learn(new Epoch(WRITER, EPOCH, 1, 2));
+    learn(new Epoch(WRITER, EPOCH + 1, 1, 2));
+    storeAndReissueWithoutMarkers(2);
+    waits.begin(1, new WaitGoal.Applied(List.of(new Position(WRITER, EPOCH, 2))), effects::add);
+    tick();
+    receive(1, new ProgressBody.RecoveryReport(WRITER, 2, new TreeMap<>()));
+    receive(2, new ProgressBody.RecoveryReport(WRITER, 2, new TreeMap<>()));
+    tick();
+
+    var other = new ActorId(8, 8);
+    learn(new Epoch(other, Epoch.markerId(EPOCH, 1), 1, 1));
+    learn(new Epoch(other, Epoch.markerId(EPOCH + 1, 2), 2, 2));
+    store(other, 2, RangeSet.EMPTY);
+    assertThat(ended()).as("those markers are of an earlier version and another epoch").isEmpty();
+
+    var reissuer = new ActorId(9, 9);
+    learn(new Epoch(reissuer, Epoch.markerId(EPOCH, 2), 2, 2));
+    store(reissuer, 2, RangeSet.of(1, 1));
+    assertThat(ended()).as("the reissued version is missing").isEmpty();
+
+    store(reissuer, 2, RangeSet.EMPTY);
+    assertThat(ended()).containsExactly(new Effect.WaitEnded(1, true, 0));
+  }
+
+  @Test
   void contestedPositionDoesNotWaitForTheVersionsOfAMemberThatIsLost() {
     storeRecoveredFork();
     waits.begin(1, new WaitGoal.Applied(List.of(new Position(WRITER, EPOCH, 1))), effects::add);
@@ -343,7 +369,18 @@ class PositionWaitsTest {
     waits.flush(effects::add);
   }
 
+  /// Reissues the writer's versions, and receives the markers of all its epochs.
   private void storeAndReissue(long head) {
+    storeAndReissueWithoutMarkers(head);
+    int reissuer = 0;
+    for (Epoch epoch : List.copyOf(forks.epochs(WRITER))) {
+      var actor = new ActorId(8, reissuer++);
+      learn(new Epoch(actor, Epoch.markerId(epoch.id(), epoch.last()), 1, 1));
+      store(actor, 1, RangeSet.EMPTY);
+    }
+  }
+
+  private void storeAndReissueWithoutMarkers(long head) {
     store(WRITER, head, RangeSet.EMPTY);
     forks.onVersionsChanged(WRITER, Moment.START);
     Moment due = Moment.START.plus(Duration.ofHours(1));

@@ -2,11 +2,13 @@ package dev.verdigris.store;
 
 import dev.verdigris.crr.types.ChunkSink;
 import dev.verdigris.deletion.LocalRows;
+import dev.verdigris.fork.Branch;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.ProvisionalState;
+import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.VersionRange;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.EpochState;
@@ -67,6 +69,9 @@ public interface Replication {
 
   /// Returns the stored epochs, and the one in which this process writes.
   EpochState loadEpochs();
+
+  /// Returns the branches that need a marker once these versions of an actor are reissued.
+  List<Branch> unmarkedBranches(ActorId actor, RangeSet reissued);
 
   /// Tries again to merge the parked versions.
   ///

@@ -20,7 +20,7 @@ final class DirectMerge {
         batch,
         result -> {
           if (result != null) { // on the writer thread, to keep the order with other batches
-            inbox.submit(new Input.VersionsReloaded(result.updatedVersions()));
+            inbox.submit(new Input.VersionsReloaded(result.updatedVersions(), batch.epochs()));
           }
           stored.complete(
               result != null && result.parked().stream().allMatch(ParkedVersion::isStored));

@@ -1,5 +1,6 @@
 package dev.verdigris.node.runtime;
 
+import dev.verdigris.fork.Branch;
 import dev.verdigris.fork.Reissuer;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
@@ -38,13 +39,17 @@ record ReissueTask(Effect.Reissue effect, Replication store, Inbox inbox) implem
     var reissuer = new Reissuer(effect.newActor(), this::merge);
     store.read(effect.contested(), reissuer::add);
     DbVersion head = reissuer.finish();
+    List<Branch> branches = store.unmarkedBranches(effect.forked(), effect.versions());
+    if (!branches.isEmpty()) {
+      DirectMerge.run(store, inbox, reissuer.markers(branches));
+    }
     if (head.value() == 0) {
       return null;
     }
     LOG.log(
         Level.INFO,
         "reissued the transactions of a forked actor actor={0} new_actor={1} versions={2}",
-        effect.contested().getFirst().actor(),
+        effect.forked(),
         effect.newActor(),
         head);
     var lastChunk = new AtomicReference<Changeset.@Nullable Full>();

@@ -2,6 +2,7 @@ package dev.verdigris.crr.versions;
 
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.Sites;
+import dev.verdigris.fork.Branch;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorRecords;
 import dev.verdigris.model.Epoch;
@@ -23,6 +24,10 @@ public final class EpochTable {
     this.sites = sites;
   }
 
+  public BranchTable branches() {
+    return new BranchTable(sql, sites, this);
+  }
+
   /// Creates the table if the database does not have it yet.
   public void create() {
     sql.connection()
@@ -32,6 +37,7 @@ public final class EpochTable {
               first INTEGER NOT NULL, last INTEGER NOT NULL, is_open INTEGER NOT NULL,
               PRIMARY KEY (actor, id)) WITHOUT ROWID
             """);
+    branches().create();
   }
 
   /// Returns the epochs of all actors. Local versions from before the first recorded epoch form the
@@ -60,6 +66,9 @@ public final class EpochTable {
     if (actor.equals(sites.actor(Sites.OWN))) {
       return loadLocal();
     }
+    if (!exists()) {
+      return List.of();
+    }
     return sql.query("SELECT id, first, last FROM __vg_epoch WHERE actor = ?1", actor.toBytes())
         .map(row -> new Epoch(actor, row.columnLong(0), row.columnLong(1), row.columnLong(2)));
   }
@@ -81,6 +90,21 @@ public final class EpochTable {
     return head > 0 && epochs.isEmpty()
         ? List.of(new Epoch(self, Epoch.LEGACY_ID, 1, head))
         : epochs;
+  }
+
+  /// Returns whether the local actor has written its latest versions in this epoch.
+  boolean isOpen(Epoch epoch) {
+    String query = "SELECT 1 FROM __vg_epoch WHERE actor = ?1 AND id = ?2 AND is_open";
+    return epoch.actor().equals(sites.actor(Sites.OWN))
+        && exists()
+        && sql.query(query, epoch.actor().toBytes(), epoch.id()).exist();
+  }
+
+  /// Returns the actors that may have a marker for an epoch.
+  List<ActorId> actorsWithRandomBitsOf(long id) {
+    String query = "SELECT DISTINCT actor FROM __vg_epoch WHERE id & ?1 = ?2";
+    return sql.query(query, Epoch.RANDOM_MASK, id & Epoch.RANDOM_MASK)
+        .map(row -> ActorId.ofBytes(row.requireBlob(0)));
   }
 
   /// A database that only release 0.1.0 has opened lacks the table.
@@ -105,7 +129,12 @@ public final class EpochTable {
     if (head == 0) {
       return;
     }
-    byte[] self = sites.actor(Sites.OWN).toBytes();
+    ActorId actor = sites.actor(Sites.OWN);
+    if (!Epoch.contested(loadLocal()).isEmpty()) {
+      branches()
+          .save(actor, branches().load(actor)); // It may have written since it learned of the fork.
+    }
+    byte[] self = actor.toBytes();
     sql.get("UPDATE __vg_epoch SET last = max(last, ?2), is_open = 0 WHERE actor = ?1 AND is_open")
         .bindBlob(1, self)
         .bindLong(2, head)
@@ -119,8 +148,31 @@ public final class EpochTable {
         .run();
   }
 
-  /// Merges an epoch that a peer reported.
+  /// Merges an epoch that a peer reported. Call it before the versions that came with it are stored.
   public void save(Epoch epoch) {
+    if (mayContestVersions(epoch)) {
+      List<Branch> stored = branches().load(epoch.actor());
+      merge(epoch);
+      branches().save(epoch.actor(), stored);
+    } else {
+      merge(epoch);
+    }
+  }
+
+  /// An epoch of the local actor can also contest the versions that it writes next.
+  private boolean mayContestVersions(Epoch epoch) {
+    return epoch.actor().equals(sites.actor(Sites.OWN))
+        || sql.query(
+                "SELECT 1 FROM __vg_epoch WHERE actor = ?1"
+                    + " AND (id < ?2 AND last >= ?3 OR id > ?2 AND first <= ?4)",
+                epoch.actor().toBytes(),
+                epoch.id(),
+                epoch.first(),
+                epoch.last())
+            .exist();
+  }
+
+  private void merge(Epoch epoch) {
     bind(
             sql.get(
                 "UPDATE __vg_epoch SET first = min(first, ?3), last = max(last, ?4) "

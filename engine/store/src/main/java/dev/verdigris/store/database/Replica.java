@@ -10,6 +10,7 @@ import dev.verdigris.crr.verify.ContentReader;
 import dev.verdigris.crr.versions.ChangesReader;
 import dev.verdigris.crr.versions.ProvisionalVersionsTable;
 import dev.verdigris.deletion.LocalRows;
+import dev.verdigris.fork.Branch;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
@@ -177,6 +178,11 @@ public final class Replica implements AutoCloseable {
   /// Returns the stored epochs, and the one in which this replica writes.
   public EpochState loadEpochs() {
     return core.transactions().epochs();
+  }
+
+  /// See [dev.verdigris.crr.versions.BranchTable#unmarked].
+  public List<Branch> unmarkedBranches(ActorId actor, RangeSet reissued) {
+    return core.engine().epochs().branches().unmarked(actor, reissued);
   }
 
   /// Runs the actions of all listed conflicts; see [dev.verdigris.store.SchemaAdministration#applyPendingActions].

@@ -13,10 +13,12 @@ import dev.verdigris.crr.verify.ContentReader;
 import dev.verdigris.crr.verify.DivergenceTable;
 import dev.verdigris.crr.versions.ProvisionalVersionsTable;
 import dev.verdigris.deletion.LocalRows;
+import dev.verdigris.fork.Branch;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.ProvisionalState;
+import dev.verdigris.model.RangeSet;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.EpochState;
 import dev.verdigris.protocol.Need;
@@ -347,6 +349,12 @@ public final class Store
   @Override
   public EpochState loadEpochs() {
     return writer.callLocal(Deadline.NONE, replica -> replica.transactions().epochs());
+  }
+
+  @Override
+  public List<Branch> unmarkedBranches(ActorId actor, RangeSet reissued) {
+    return writer.callLocal(
+        Deadline.NONE, replica -> replica.engine().epochs().branches().unmarked(actor, reissued));
   }
 
   @Override

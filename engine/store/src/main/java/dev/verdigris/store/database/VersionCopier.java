@@ -2,7 +2,9 @@ package dev.verdigris.store.database;
 
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.Sites;
+import dev.verdigris.crr.versions.BranchTable;
 import dev.verdigris.crr.versions.ChangesReader;
+import dev.verdigris.crr.versions.EpochTable;
 import dev.verdigris.crr.versions.ProvisionalVersionsTable;
 import dev.verdigris.crr.versions.VersionVectorTables;
 import dev.verdigris.fork.Reissuer;
@@ -61,6 +63,7 @@ final class VersionCopier {
     var whole = new TreeMap<ActorId, RangeSet>();
     available.forEach((actor, versions) -> {
       copy(actor, versions);
+      copyBranches(actor);
       RangeSet stored = versions.completeVersions().minus(contested(actor));
       whole.put(actor, carriedOver.settledOn(previousActor, actor, stored));
     });
@@ -85,6 +88,7 @@ final class VersionCopier {
     read(actor, missing, replacement::apply);
     // A reissued change is no longer the node's own, so another restore would not copy it.
     reissue(actor, reused.plus(completed), isMissingFromReplacement(actor, completed));
+    copyBranches(actor);
 
     ProvisionalState provisional = incomplete.minus(versionsOf(actor, completed));
     ProvisionalState carriedOver = ProvisionalVersionsTable.load(previous).minus(whole);
@@ -158,6 +162,17 @@ final class VersionCopier {
     RangeSet inBoth = available.completeVersions().intersect(stored);
     read(actor, missing, replacement::apply);
     reissue(actor, inBoth.intersect(contested(actor).plus(incomplete.listed(actor))), _ -> true);
+  }
+
+  /// The node publishes their markers after its start.
+  private void copyBranches(ActorId actor) {
+    if (!contested(actor).isEmpty()) {
+      branchesOf(replacement.sql()).add(actor, branchesOf(previous).load(actor));
+    }
+  }
+
+  private static BranchTable branchesOf(EngineSql sql) {
+    return new EpochTable(sql, new Sites(sql)).branches();
   }
 
   private RangeSet contested(ActorId actor) {

@@ -176,13 +176,13 @@ public final class ChangeMerger {
       Effect.Apply effect, PendingVersionVector pending, MergeRetryPolicy retryPolicy)
       throws MergeAttemptException {
     engine.refresh();
+    engine.saveEpochs(effect.epochs());
     List<Changeset> admitted =
         PushFilter.apply(engine.sql(), engine.tables(), effect.batch(), effect.pushed());
     Engine.ApplyResult merged =
         transactions.inMergeMode(() -> engine.apply(pending, admitted, retryPolicy));
     schema.recordDroppedWrites(merged.touched());
     engine.save(pending);
-    engine.saveEpochs(effect.epochs());
     ProvisionalState provisional = effect.provisional();
     if (provisional != null) {
       ProvisionalVersionsTable.save(engine.sql(), provisional);

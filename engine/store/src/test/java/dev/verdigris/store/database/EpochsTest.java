@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Epoch;
+import dev.verdigris.model.RangeSet;
 import dev.verdigris.store.ReplicaConfig;
 import dev.verdigris.time.HybridClock;
 import java.nio.file.Files;
@@ -71,6 +72,38 @@ class EpochsTest {
     assertThat(epochs(run(run(run(newDatabase(), 3), 0), 2)))
         .extracting(Epoch::actor, Epoch::first, Epoch::last)
         .containsExactly(tuple(ACTOR, 1L, 3L), tuple(ACTOR, 4L, 5L));
+  }
+
+  @Test
+  void forkedWriterKnowsItsOwnBranchAndNotTheOther() {
+    byte[] image = run(newDatabase(), 1);
+    Epoch other = epochs(run(image, 3)).getLast();
+    try (Replica replica = start(image)) {
+      replica.apply(List.of(), List.of(other));
+      insert(replica, "wide");
+      insert(replica, "wide");
+      image = Replica.assignNewActor(replica.image(), new ActorId(0, 2), Long.MAX_VALUE);
+    }
+
+    try (Replica replica = start(image)) {
+      assertThat(replica.unmarkedBranches(ACTOR, RangeSet.of(2, 3)))
+          .singleElement()
+          .matches(branch -> branch.epoch() != other.id() && branch.last() == 3);
+    }
+  }
+
+  @Test
+  void forkThatAnEarlierReleaseHasStoredCountsAsHavingBothBranches() {
+    byte[] image = run(newDatabase(), 1);
+    Epoch other = epochs(run(image, 3)).getLast();
+    try (Replica replica = start(run(image, 2))) {
+      replica.apply(List.of(), List.of(other));
+      assertThat(replica.unmarkedBranches(ACTOR, RangeSet.of(2, 3))).hasSize(1);
+
+      replica.connection().exec("DELETE FROM __vg_branch");
+
+      assertThat(replica.unmarkedBranches(ACTOR, RangeSet.of(2, 3))).hasSize(2);
+    }
   }
 
   @Test
