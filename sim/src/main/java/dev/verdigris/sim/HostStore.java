@@ -2,7 +2,6 @@ package dev.verdigris.sim;
 
 import dev.verdigris.crr.types.ChunkSink;
 import dev.verdigris.deletion.LocalRows;
-import dev.verdigris.fork.Branch;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
@@ -80,7 +79,7 @@ interface HostStore extends AutoCloseable {
     return EpochState.NONE;
   }
 
-  default List<Branch> unmarkedBranches(ActorId actor, RangeSet reissued) {
+  default List<Long> missingMarkers(ActorId actor, RangeSet contested) {
     return List.of();
   }
 

@@ -1,6 +1,5 @@
 package dev.verdigris.sim;
 
-import dev.verdigris.fork.Branch;
 import dev.verdigris.fork.Reissuer;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
@@ -423,9 +422,9 @@ final class SimProcess {
     reissue.contested().forEach(need -> host.store.read(need, reissuer::add));
     DbVersion head = reissuer.finish();
     versions.forEach(version -> mergeDirectly(new Effect.Apply(List.of(version))));
-    List<Branch> branches = host.store.unmarkedBranches(reissue.forked(), reissue.versions());
-    if (!branches.isEmpty()) {
-      mergeDirectly(reissuer.markers(branches));
+    List<Long> markers = host.store.missingMarkers(reissue.forked(), reissue.allContested());
+    if (!markers.isEmpty()) {
+      mergeDirectly(reissuer.markers(markers));
     }
     var chunks = new ArrayList<Changeset>();
     if (!versions.isEmpty()) {

@@ -3,7 +3,6 @@ package dev.verdigris.sim;
 import dev.verdigris.crr.reap.Reaper;
 import dev.verdigris.crr.types.ChunkSink;
 import dev.verdigris.deletion.LocalRows;
-import dev.verdigris.fork.Branch;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
@@ -216,8 +215,8 @@ class SqliteStore implements HostStore {
   }
 
   @Override
-  public List<Branch> unmarkedBranches(ActorId actor, RangeSet reissued) {
-    return replica().unmarkedBranches(actor, reissued);
+  public List<Long> missingMarkers(ActorId actor, RangeSet contested) {
+    return replica().missingMarkers(actor, contested);
   }
 
   @Override

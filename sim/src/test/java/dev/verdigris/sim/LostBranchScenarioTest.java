@@ -70,6 +70,19 @@ class LostBranchScenarioTest {
   }
 
   @Test
+  void markerArrivesTogetherWithTheReissuedWrite() {
+    Position reused = reuseNumber();
+    cluster.heal(RESTORED);
+    String query = "SELECT id FROM service WHERE name = 'reused'";
+    for (int step = 0; step < 6_000 && cluster.query(READER, query).isEmpty(); step++) {
+      cluster.run(Duration.ofMillis(10));
+    }
+    destroyRestoredHost();
+
+    assertThat(nameAfter(reused)).containsExactly("reused");
+  }
+
+  @Test
   void tokenOfAWriteThatLeavesNothingToReissueIsServed() {
     Position reused = reuseNumber();
     client.write(RESTORED, "UPDATE service SET name = 'overwritten'", PUSH_TIME);

@@ -138,7 +138,8 @@ final class ReissueScheduler {
       ActorId actor = waiting.getFirst();
       RangeSet numbers = pending(actor);
       running = new Job(actor, numbers);
-      out.accept(new Effect.Reissue(actor, numbers, unusedActorAbove(actor)));
+      RangeSet all = contested.getOrDefault(actor, numbers);
+      out.accept(new Effect.Reissue(actor, numbers, all, unusedActorAbove(actor)));
     }
   }
 

@@ -11,7 +11,6 @@ import dev.verdigris.model.SeqRange;
 import dev.verdigris.model.VersionRange;
 import dev.verdigris.protocol.Effect;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -88,18 +87,22 @@ public final class Reissuer {
     return head;
   }
 
-  /// Returns the batch with the markers of these branches, which follow the last version. Call it after
-  /// [#finish], and only if there is a branch.
-  public Effect.Apply markers(List<Branch> branches) {
+  /// Returns the batch with the [markers][Branch] that have these IDs. Call it after [#finish].
+  ///
+  /// The first marker is the epoch of the last reissued version, so it is broadcast with that. Each other one
+  /// gets an empty version, in the order of the IDs, because the epochs would otherwise look like a fork.
+  public Effect.Apply markers(List<Long> ids) {
     var epochs = new ArrayList<Epoch>();
-    // In any other order, the epochs would look like a fork.
-    for (Branch branch :
-        branches.stream().sorted(Comparator.comparingLong(Branch::markerId)).toList()) {
-      epochs.add(branch.marker(actor, head.value() + 1 + epochs.size()));
+    long version = Math.max(head.value(), 1) - 1;
+    for (long id : ids.stream().sorted().toList()) {
+      version++;
+      epochs.add(new Epoch(actor, id, version, version));
     }
-    var versions = VersionRange.of(head.value() + 1, head.value() + epochs.size());
-    return new Effect.Apply(
-        List.of(new Changeset.Cleared(actor, versions)), epochs, RangeSet.EMPTY);
+    List<Changeset> empty =
+        version > head.value()
+            ? List.of(new Changeset.Cleared(actor, VersionRange.of(head.value() + 1, version)))
+            : List.of();
+    return new Effect.Apply(empty, epochs, RangeSet.EMPTY);
   }
 
   private void flush() {

@@ -21,9 +21,10 @@ public record Epoch(ActorId actor, long id, long first, long last) {
   public static final long LEGACY_ID = 0;
 
   private static final int RANDOM_BITS = 30;
+  private static final long RANDOM_MASK = (1L << RANDOM_BITS) - 1;
 
-  /// Selects the random bits of an ID.
-  public static final long RANDOM_MASK = (1L << RANDOM_BITS) - 1;
+  /// The highest value of [#startSeconds].
+  public static final long SECONDS_MAX = VALUE_MAX >>> RANDOM_BITS;
 
   public Epoch {
     if (id < 0 || id > VALUE_MAX || first < 1 || last < first || last > VALUE_MAX) {
@@ -34,19 +35,8 @@ public record Epoch(ActorId actor, long id, long first, long last) {
 
   /// Returns an ID that stands for the versions from `first` on of the epoch `id`. It has `first` in
   /// place of the seconds. Returns `id` if `first` does not fit.
-  static long rangeId(long id, long first) {
-    return first <= VALUE_MAX >>> RANDOM_BITS ? first << RANDOM_BITS | (id & RANDOM_MASK) : id;
-  }
-
-  /// Returns the ID of a [marker][dev.verdigris.fork.Branch] for the versions up to `last` of the epoch `id`.
-  /// It has `last` in place of the seconds, or the highest number that fits.
-  public static long markerId(long id, long last) {
-    return rangeId(id, Math.min(last, VALUE_MAX >>> RANDOM_BITS));
-  }
-
-  /// Returns whether this is a marker for the same epoch as `markerId`, and for at least its versions.
-  public boolean extendsMarker(long markerId) {
-    return first == last && id >= markerId && (id & RANDOM_MASK) == (markerId & RANDOM_MASK);
+  public static long rangeId(long id, long first) {
+    return first <= SECONDS_MAX ? first << RANDOM_BITS | (id & RANDOM_MASK) : id;
   }
 
   /// Returns the first version of a [range][Position#from] within this epoch, or 0 if `position` is none.
@@ -60,7 +50,7 @@ public record Epoch(ActorId actor, long id, long first, long last) {
   /// back.
   public static long nextId(long previousId, Timestamp now, long random) {
     long seconds = Math.max(now.ntp64() >>> Integer.SIZE, (previousId >>> RANDOM_BITS) + 1);
-    return Math.min(seconds, VALUE_MAX >>> RANDOM_BITS) << RANDOM_BITS | (random & RANDOM_MASK);
+    return Math.min(seconds, SECONDS_MAX) << RANDOM_BITS | (random & RANDOM_MASK);
   }
 
   /// Returns the Unix time at which the run started, or a little later.

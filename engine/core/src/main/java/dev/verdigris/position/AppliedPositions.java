@@ -32,16 +32,18 @@ record AppliedPositions(
 
   /// Returns whether the position has contested versions, and no node is known to have reissued those of its epoch.
   private boolean mayBeLost(Position position) {
-    RangeSet contested =
-        forks
-            .contested(position.actor())
-            .intersect(RangeSet.of(firstVersion(position), position.version()));
-    if (contested.isEmpty() || isEpochDropped(position)) {
-      return false;
-    }
-    var branch =
-        new Branch(position.actor(), position.epoch(), contested.ranges().getLast().last());
-    return versions.records().stream(ActorGroup.ALL).noneMatch(branch::isMarkedBy);
+    RangeSet contested = forks.contested(position.actor());
+    return !contested.isEmpty()
+        && forks.epochs(position.actor()).stream()
+            .filter(epoch -> epoch.id() == position.epoch())
+            .anyMatch(epoch -> lacksMarker(new Branch(epoch, contested), position.version()));
+  }
+
+  private boolean lacksMarker(Branch branch, long last) {
+    RangeSet needed = branch.contestedUpTo(last);
+    return !needed.isEmpty()
+        && branch.markedUpTo(versions.records().stream(ActorGroup.ALL))
+            < needed.ranges().getLast().last();
   }
 
   /// Like [#contains(Position)], but waits neither for a forked writer that is down nor for a marker. That suffices for a
@@ -80,11 +82,8 @@ record AppliedPositions(
         return first;
       }
     }
-    return isEpochDropped(position) ? 1 : 0;
-  }
-
-  private boolean isEpochDropped(Position position) {
-    Collection<Epoch> epochs = forks.epochs(position.actor());
-    return epochs.size() == Epoch.PER_ACTOR_MAX && position.epoch() < epochs.iterator().next().id();
+    boolean wasDropped =
+        epochs.size() == Epoch.PER_ACTOR_MAX && position.epoch() < epochs.iterator().next().id();
+    return wasDropped ? 1 : 0;
   }
 }

@@ -77,7 +77,10 @@ public sealed interface Effect {
   /// Reads contested versions and merges their surviving changes again, as versions of `newActor`,
   /// followed by the markers of their [branches][dev.verdigris.fork.Branch].
   /// The results are any number of [Input.VersionsReloaded] and then one [Input.Reissued].
-  record Reissue(ActorId forked, RangeSet versions, ActorId newActor) implements Effect {
+  ///
+  /// @param allContested also has those that this process has reissued before, or that are not stored
+  record Reissue(ActorId forked, RangeSet versions, RangeSet allContested, ActorId newActor)
+      implements Effect {
     /// Returns what to read.
     public List<Need> contested() {
       return versions.ranges().stream()

@@ -3,6 +3,7 @@ package dev.verdigris.position;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.verdigris.fork.Branch;
 import dev.verdigris.fork.ForkDetector;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
@@ -110,17 +111,37 @@ class PositionWaitsTest {
     tick();
 
     var other = new ActorId(8, 8);
-    learn(new Epoch(other, Epoch.markerId(EPOCH, 1), 1, 1));
-    learn(new Epoch(other, Epoch.markerId(EPOCH + 1, 2), 2, 2));
+    learn(new Epoch(other, markerId(EPOCH, 1), 1, 1));
+    learn(new Epoch(other, markerId(EPOCH + 1, 2), 2, 2));
     store(other, 2, RangeSet.EMPTY);
     assertThat(ended()).as("those markers are of an earlier version and another epoch").isEmpty();
 
     var reissuer = new ActorId(9, 9);
-    learn(new Epoch(reissuer, Epoch.markerId(EPOCH, 2), 2, 2));
+    learn(new Epoch(reissuer, markerId(EPOCH, 2), 2, 2));
     store(reissuer, 2, RangeSet.of(1, 1));
     assertThat(ended()).as("the reissued version is missing").isEmpty();
 
     store(reissuer, 2, RangeSet.EMPTY);
+    assertThat(ended()).containsExactly(new Effect.WaitEnded(1, true, 0));
+  }
+
+  @Test
+  void markerDoesNotCoverAnEarlierVersionThatAnotherForkContests() {
+    learn(new Epoch(WRITER, EPOCH, 1, 2));
+    learn(new Epoch(WRITER, EPOCH + 1, 2, 2));
+    storeAndReissue(2);
+    learn(new Epoch(WRITER, EPOCH + 2, 1, 1));
+    storeAndReissueWithoutMarkers(2);
+    waits.begin(1, new WaitGoal.Applied(List.of(new Position(WRITER, EPOCH, 1))), effects::add);
+    tick();
+    receive(1, new ProgressBody.RecoveryReport(WRITER, 2, new TreeMap<>()));
+    receive(2, new ProgressBody.RecoveryReport(WRITER, 2, new TreeMap<>()));
+    tick();
+    assertThat(ended()).isEmpty();
+
+    var reissuer = new ActorId(9, 9);
+    learn(new Epoch(reissuer, markerId(EPOCH, 2), 1, 1));
+    store(reissuer, 1, RangeSet.EMPTY);
     assertThat(ended()).containsExactly(new Effect.WaitEnded(1, true, 0));
   }
 
@@ -375,9 +396,15 @@ class PositionWaitsTest {
     int reissuer = 0;
     for (Epoch epoch : List.copyOf(forks.epochs(WRITER))) {
       var actor = new ActorId(8, reissuer++);
-      learn(new Epoch(actor, Epoch.markerId(epoch.id(), epoch.last()), 1, 1));
+      learn(new Epoch(actor, markerId(epoch.id(), epoch.last()), 1, 1));
       store(actor, 1, RangeSet.EMPTY);
     }
+  }
+
+  private long markerId(long epochId, long last) {
+    Epoch epoch =
+        forks.epochs(WRITER).stream().filter(each -> each.id() == epochId).findAny().orElseThrow();
+    return new Branch(epoch, forks.contested(WRITER)).markerId(last);
   }
 
   private void storeAndReissueWithoutMarkers(long head) {

@@ -2,7 +2,6 @@ package dev.verdigris.store;
 
 import dev.verdigris.crr.types.ChunkSink;
 import dev.verdigris.deletion.LocalRows;
-import dev.verdigris.fork.Branch;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
@@ -70,8 +69,8 @@ public interface Replication {
   /// Returns the stored epochs, and the one in which this process writes.
   EpochState loadEpochs();
 
-  /// Returns the branches that need a marker once these versions of an actor are reissued.
-  List<Branch> unmarkedBranches(ActorId actor, RangeSet reissued);
+  /// Returns the IDs of the markers that are missing once the stored ones of these versions are reissued.
+  List<Long> missingMarkers(ActorId actor, RangeSet contested);
 
   /// Tries again to merge the parked versions.
   ///

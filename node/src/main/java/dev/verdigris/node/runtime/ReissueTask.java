@@ -1,6 +1,5 @@
 package dev.verdigris.node.runtime;
 
-import dev.verdigris.fork.Branch;
 import dev.verdigris.fork.Reissuer;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
@@ -39,9 +38,9 @@ record ReissueTask(Effect.Reissue effect, Replication store, Inbox inbox) implem
     var reissuer = new Reissuer(effect.newActor(), this::merge);
     store.read(effect.contested(), reissuer::add);
     DbVersion head = reissuer.finish();
-    List<Branch> branches = store.unmarkedBranches(effect.forked(), effect.versions());
-    if (!branches.isEmpty()) {
-      DirectMerge.run(store, inbox, reissuer.markers(branches));
+    List<Long> markers = store.missingMarkers(effect.forked(), effect.allContested());
+    if (!markers.isEmpty()) {
+      DirectMerge.run(store, inbox, reissuer.markers(markers));
     }
     if (head.value() == 0) {
       return null;

@@ -39,24 +39,28 @@ public final class BranchTable {
                 + " PRIMARY KEY (actor, epoch)) WITHOUT ROWID");
   }
 
-  /// Returns how far this database is known to have each epoch of an actor.
-  public List<Branch> load(ActorId actor) {
+  /// Returns up to which version this database is known to have each epoch of an actor, by epoch ID.
+  public Map<Long, Long> load(ActorId actor) {
     List<Epoch> known = epochs.load(actor);
     RangeSet contested = Epoch.contested(known);
     Map<Long, Long> recorded = recorded(actor);
-    // An earlier release has stored this fork. It assumed that every branch is recovered.
-    boolean isUnrecorded = recorded.isEmpty() && !contested.isEmpty();
     RangeSet unambiguous = versionsOf(actor).completeVersions().minus(contested);
-    var branches = new ArrayList<Branch>();
+    var ends = new HashMap<Long, Long>();
     for (Epoch epoch : known) {
+      var branch = new Branch(epoch, contested);
       long last = Math.max(epoch.first() - 1, recorded.getOrDefault(epoch.id(), 0L));
+      RangeSet stored = unambiguous;
       if (epochs.isOpen(epoch)) {
         last = Math.max(last, epochs.localHead());
+      } else if (!branch.contestedUpTo(epoch.last()).isEmpty()) {
+        // Without a record, an earlier release has stored the fork. It assumed that every branch is
+        // recovered.
+        long reissued = recorded.containsKey(epoch.id()) ? markedUpTo(branch) : epoch.last();
+        stored = stored.plus(branch.contestedUpTo(reissued));
       }
-      last = isUnrecorded ? epoch.last() : Math.min(epoch.last(), endOfRun(unambiguous, last));
-      branches.add(new Branch(actor, epoch.id(), last));
+      ends.put(epoch.id(), Math.min(epoch.last(), endOfRun(stored, last)));
     }
-    return branches;
+    return ends;
   }
 
   /// Returns the end of the consecutive versions that follow `version`, or `version` if none does.
@@ -68,40 +72,37 @@ public final class BranchTable {
         .orElse(version);
   }
 
-  /// Returns the branches that need a marker once these versions of an actor are reissued.
-  public List<Branch> unmarked(ActorId actor, RangeSet reissued) {
-    var unmarked = new ArrayList<Branch>();
-    Map<Long, Long> ends = byEpoch(load(actor));
+  /// Returns the IDs of the markers that are missing once the stored ones of these versions are reissued.
+  public List<Long> missingMarkers(ActorId actor, RangeSet contested) {
+    var missing = new ArrayList<Long>();
+    Map<Long, Long> ends = load(actor);
     for (Epoch epoch : epochs.load(actor)) {
-      long last = ends.getOrDefault(epoch.id(), 0L);
-      if (last >= epoch.first() && reissued.intersects(epoch.first(), last)) {
-        RangeSet ofBranch = reissued.intersect(RangeSet.of(epoch.first(), last));
-        var branch = new Branch(actor, epoch.id(), ofBranch.ranges().getLast().last());
-        if (!isMarked(branch)) {
-          unmarked.add(branch);
-        }
+      var branch = new Branch(epoch, contested);
+      RangeSet reissued = branch.contestedUpTo(ends.getOrDefault(epoch.id(), 0L));
+      long last = reissued.isEmpty() ? 0 : reissued.ranges().getLast().last();
+      if (last > 0 && markedUpTo(branch) < last) {
+        missing.add(branch.markerId(last));
       }
     }
-    return unmarked;
+    return missing;
   }
 
-  private boolean isMarked(Branch branch) {
-    return epochs.actorsWithRandomBitsOf(branch.epoch()).stream()
-        .anyMatch(other ->
-            branch.isMarkedBy(new ActorRecord(other, versionsOf(other), epochs.load(other))));
+  private long markedUpTo(Branch branch) {
+    return branch.markedUpTo(
+        epochs.actorsWithPossibleMarkers(branch.epoch()).stream()
+            .map(actor -> new ActorRecord(actor, versionsOf(actor), epochs.load(actor))));
   }
 
-  /// Adds the branches of an actor that another database had, whose transactions were copied to this one.
-  public void add(ActorId actor, List<Branch> copied) {
-    var all = new ArrayList<>(load(actor));
-    all.addAll(copied);
-    save(actor, all);
+  /// Adds what [#load] returns for another database, whose transactions were copied to this one.
+  public void add(ActorId actor, Map<Long, Long> copied) {
+    var ends = new HashMap<>(load(actor));
+    copied.forEach((epoch, last) -> ends.merge(epoch, last, Math::max));
+    save(actor, ends);
   }
 
-  /// Records every epoch of the actor. One that `branches` omits is recorded as not stored.
-  void save(ActorId actor, List<Branch> branches) {
+  /// Records every epoch of the actor. One that `ends` omits is recorded as not stored.
+  void save(ActorId actor, Map<Long, Long> ends) {
     sql.get("DELETE FROM " + NAME + " WHERE actor = ?1").bindBlob(1, actor.toBytes()).run();
-    Map<Long, Long> ends = byEpoch(branches);
     for (Epoch epoch : epochs.load(actor)) {
       sql.get("INSERT INTO " + NAME + " VALUES (?1, ?2, ?3)")
           .bindBlob(1, actor.toBytes())
@@ -111,19 +112,13 @@ public final class BranchTable {
     }
   }
 
-  private static Map<Long, Long> byEpoch(List<Branch> branches) {
-    var ends = new HashMap<Long, Long>();
-    branches.forEach(branch -> ends.merge(branch.epoch(), branch.last(), Math::max));
-    return ends;
-  }
-
   private Map<Long, Long> recorded(ActorId actor) {
-    if (!sql.hasTable(NAME)) {
-      return Map.of();
+    var ends = new HashMap<Long, Long>();
+    if (sql.hasTable(NAME)) {
+      sql.query("SELECT epoch, last FROM " + NAME + " WHERE actor = ?1", actor.toBytes())
+          .forEach(row -> ends.put(row.columnLong(0), row.columnLong(1)));
     }
-    return byEpoch(
-        sql.query("SELECT epoch, last FROM " + NAME + " WHERE actor = ?1", actor.toBytes())
-            .map(row -> new Branch(actor, row.columnLong(0), row.columnLong(1))));
+    return ends;
   }
 
   private ActorVersions versionsOf(ActorId actor) {

@@ -2,13 +2,13 @@ package dev.verdigris.crr.versions;
 
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.Sites;
-import dev.verdigris.fork.Branch;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorRecords;
 import dev.verdigris.model.Epoch;
 import dev.verdigris.sqlite.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /// Stores the [Epoch]s of all actors, within the caller's transaction.
 ///
@@ -101,9 +101,9 @@ public final class EpochTable {
   }
 
   /// Returns the actors that may have a marker for an epoch.
-  List<ActorId> actorsWithRandomBitsOf(long id) {
-    String query = "SELECT DISTINCT actor FROM __vg_epoch WHERE id & ?1 = ?2";
-    return sql.query(query, Epoch.RANDOM_MASK, id & Epoch.RANDOM_MASK)
+  List<ActorId> actorsWithPossibleMarkers(Epoch epoch) {
+    String query = "SELECT DISTINCT actor FROM __vg_epoch WHERE first = last AND id <= ?1";
+    return sql.query(query, Epoch.rangeId(Epoch.VALUE_MAX, epoch.last()))
         .map(row -> ActorId.ofBytes(row.requireBlob(0)));
   }
 
@@ -151,7 +151,7 @@ public final class EpochTable {
   /// Merges an epoch that a peer reported. Call it before the versions that came with it are stored.
   public void save(Epoch epoch) {
     if (mayContestVersions(epoch)) {
-      List<Branch> stored = branches().load(epoch.actor());
+      Map<Long, Long> stored = branches().load(epoch.actor());
       merge(epoch);
       branches().save(epoch.actor(), stored);
     } else {

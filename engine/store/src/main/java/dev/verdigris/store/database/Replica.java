@@ -10,7 +10,6 @@ import dev.verdigris.crr.verify.ContentReader;
 import dev.verdigris.crr.versions.ChangesReader;
 import dev.verdigris.crr.versions.ProvisionalVersionsTable;
 import dev.verdigris.deletion.LocalRows;
-import dev.verdigris.fork.Branch;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
@@ -180,9 +179,9 @@ public final class Replica implements AutoCloseable {
     return core.transactions().epochs();
   }
 
-  /// See [dev.verdigris.crr.versions.BranchTable#unmarked].
-  public List<Branch> unmarkedBranches(ActorId actor, RangeSet reissued) {
-    return core.engine().epochs().branches().unmarked(actor, reissued);
+  /// See [dev.verdigris.crr.versions.BranchTable#missingMarkers].
+  public List<Long> missingMarkers(ActorId actor, RangeSet contested) {
+    return core.engine().epochs().branches().missingMarkers(actor, contested);
   }
 
   /// Runs the actions of all listed conflicts; see [dev.verdigris.store.SchemaAdministration#applyPendingActions].

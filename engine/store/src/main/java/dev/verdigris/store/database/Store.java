@@ -13,7 +13,6 @@ import dev.verdigris.crr.verify.ContentReader;
 import dev.verdigris.crr.verify.DivergenceTable;
 import dev.verdigris.crr.versions.ProvisionalVersionsTable;
 import dev.verdigris.deletion.LocalRows;
-import dev.verdigris.fork.Branch;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.DbVersion;
@@ -352,9 +351,10 @@ public final class Store
   }
 
   @Override
-  public List<Branch> unmarkedBranches(ActorId actor, RangeSet reissued) {
+  public List<Long> missingMarkers(ActorId actor, RangeSet contested) {
     return writer.callLocal(
-        Deadline.NONE, replica -> replica.engine().epochs().branches().unmarked(actor, reissued));
+        Deadline.NONE,
+        replica -> replica.engine().epochs().branches().missingMarkers(actor, contested));
   }
 
   @Override

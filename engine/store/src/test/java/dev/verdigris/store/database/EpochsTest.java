@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
+import dev.verdigris.fork.Branch;
 import dev.verdigris.model.ActorId;
+import dev.verdigris.model.Changeset;
 import dev.verdigris.model.Epoch;
 import dev.verdigris.model.RangeSet;
+import dev.verdigris.model.VersionRange;
 import dev.verdigris.store.ReplicaConfig;
 import dev.verdigris.time.HybridClock;
 import java.nio.file.Files;
@@ -86,9 +89,34 @@ class EpochsTest {
     }
 
     try (Replica replica = start(image)) {
-      assertThat(replica.unmarkedBranches(ACTOR, RangeSet.of(2, 3)))
-          .singleElement()
-          .matches(branch -> branch.epoch() != other.id() && branch.last() == 3);
+      RangeSet contested = RangeSet.of(2, 3);
+      Epoch own =
+          replica.loadEpochs().stored().stream()
+              .filter(epoch -> epoch.first() == 2 && epoch.id() != other.id())
+              .findAny()
+              .orElseThrow();
+      assertThat(replica.missingMarkers(ACTOR, contested))
+          .containsExactly(new Branch(own, contested).markerId(3));
+    }
+  }
+
+  @Test
+  void nodeThatHasJoinedAfterOneForkCanMarkItsBranchInTheNext() {
+    var original = new Epoch(ACTOR, 100L << 40, 1, 9);
+    var reissuer = new ActorId(0, 3);
+    var marker = new Epoch(reissuer, new Branch(original, RangeSet.of(4, 5)).markerId(5), 1, 1);
+    try (Replica joiner = Replica.open(ReplicaConfig.memory(new ActorId(0, 2)), CLOCK)) {
+      joiner.apply(
+          List.of(
+              new Changeset.Cleared(ACTOR, VersionRange.of(1, 9)),
+              new Changeset.Cleared(reissuer, VersionRange.of(1, 1))),
+          List.of(original, new Epoch(ACTOR, 101L << 40, 4, 5), marker));
+
+      joiner.apply(List.of(), List.of(new Epoch(ACTOR, 102L << 40, 4, 7)));
+
+      RangeSet contested = RangeSet.of(4, 7);
+      assertThat(joiner.missingMarkers(ACTOR, contested))
+          .containsExactly(new Branch(original, contested).markerId(7));
     }
   }
 
@@ -98,11 +126,11 @@ class EpochsTest {
     Epoch other = epochs(run(image, 3)).getLast();
     try (Replica replica = start(run(image, 2))) {
       replica.apply(List.of(), List.of(other));
-      assertThat(replica.unmarkedBranches(ACTOR, RangeSet.of(2, 3))).hasSize(1);
+      assertThat(replica.missingMarkers(ACTOR, RangeSet.of(2, 3))).hasSize(1);
 
       replica.connection().exec("DELETE FROM __vg_branch");
 
-      assertThat(replica.unmarkedBranches(ACTOR, RangeSet.of(2, 3))).hasSize(2);
+      assertThat(replica.missingMarkers(ACTOR, RangeSet.of(2, 3))).hasSize(2);
     }
   }
 
