@@ -228,8 +228,8 @@ final class Bugs {
         @Override
         public List<Effect> filterEffect(int host, Effect effect) {
           return List.of(
-              effect instanceof Effect.Reissue(var forked, _, _, var actor)
-                  ? new Effect.Reissue(forked, RangeSet.EMPTY, RangeSet.EMPTY, actor)
+              effect instanceof Effect.Reissue(var forked, _, var contested, var actor)
+                  ? new Effect.Reissue(forked, RangeSet.EMPTY, contested, actor)
                   : effect);
         }
       };
