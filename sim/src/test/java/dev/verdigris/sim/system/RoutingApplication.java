@@ -33,7 +33,9 @@ final class RoutingApplication {
                 "id",
                 Map.of("name", "nullif(name, '')", "note", "note", "zone", "zone")));
     lease = clients.track(new TrackedTable("lease", "id", Map.of("holder", "holder")));
-    tag = clients.track(new TrackedTable("tag", "host || ', ' || tag", Map.of("tag", "tag")));
+    tag =
+        clients.track(
+            new TrackedTable("tag", "quote(host) || ', ' || quote(tag)", Map.of("tag", "tag")));
     // One row per lot. A lot with an odd number is never updated, so a node must never show a part
     // of it.
     piece =

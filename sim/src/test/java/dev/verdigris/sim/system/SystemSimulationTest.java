@@ -37,6 +37,12 @@ public class SystemSimulationTest {
     WholeSystem.check(1378183041, new Coverage());
   }
 
+  /// A deleted row with a composite key returns after a fork and a collection.
+  @Test
+  void rowThatAForkRevivesIsListed() {
+    WholeSystem.check(1214939647, new Coverage());
+  }
+
   @Test
   void sameSeedGivesSameHistoryAndTrace() {
     Plan plan = Plan.of(1);

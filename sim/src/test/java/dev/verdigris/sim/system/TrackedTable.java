@@ -15,7 +15,7 @@ final class TrackedTable {
   private final SortedMap<String, String> expressions;
   private final TableHistory history;
 
-  /// @param key the SQL of a row's key
+  /// @param key the SQL of a row's key, as `verdigris_discarded_writes` shows it
   /// @param expressions the SQL by column. It returns NULL for a default, which a row shows if only some of
   ///     its cells have arrived
   /// @param suffix follows the `FROM` clause
