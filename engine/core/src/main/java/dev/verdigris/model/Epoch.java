@@ -26,6 +26,9 @@ public record Epoch(ActorId actor, long id, long first, long last) {
   /// The highest value of [#startSeconds].
   public static final long SECONDS_MAX = VALUE_MAX >>> RANDOM_BITS;
 
+  /// A time in 2004. A marker has a version number in place of its start, which is usually lower.
+  private static final long START_SECONDS_MIN = 1L << 30;
+
   public Epoch {
     if (id < 0 || id > VALUE_MAX || first < 1 || last < first || last > VALUE_MAX) {
       throw new IllegalArgumentException(
@@ -56,6 +59,18 @@ public record Epoch(ActorId actor, long id, long first, long last) {
   /// Returns the Unix time at which the run started, or a little later.
   public long startSeconds() {
     return id >>> RANDOM_BITS;
+  }
+
+  /// Returns whether an actor may be that of a reissue. Such an actor never runs, so its only epochs are
+  /// markers.
+  ///
+  /// @param epochs those of one actor
+  public static boolean mayBeOfReissue(List<Epoch> epochs) {
+    return epochs.stream().allMatch(Epoch::mayBeMarker);
+  }
+
+  private boolean mayBeMarker() {
+    return first == last && id != LEGACY_ID && startSeconds() < START_SECONDS_MIN;
   }
 
   /// Returns the [start][#startSeconds] of the first epoch that reuses a version, or `Long.MAX_VALUE` if none does.

@@ -26,9 +26,6 @@ final class RecoveryBarriers {
   /// A report has the actors that started last. Those that reissue a transaction are new.
   private static final int REPORTED_ACTORS_MAX = 32_768;
 
-  /// A time in 2004. A marker has a version number in place of its start, which is usually lower.
-  private static final long START_SECONDS_MIN = 1L << 30;
-
   private static final class Barrier {
     private final long contested;
 
@@ -180,10 +177,8 @@ final class RecoveryBarriers {
     return complete.contains(1) ? complete.ranges().getFirst().last() : 0;
   }
 
-  /// The actors of reissued versions have no epochs, or only markers, and rank as the newest.
+  /// The actors of reissued versions rank as the newest.
   private static long newestEpoch(ActorRecord record) {
-    return record.epochs().stream().allMatch(epoch -> epoch.startSeconds() < START_SECONDS_MIN)
-        ? Long.MAX_VALUE
-        : record.epochs().getLast().id();
+    return Epoch.mayBeOfReissue(record.epochs()) ? Long.MAX_VALUE : record.epochs().getLast().id();
   }
 }

@@ -5,6 +5,7 @@ import dev.verdigris.crr.tables.ClockRow;
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.crr.tables.Tables;
+import dev.verdigris.crr.versions.EpochTable;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Change;
 import dev.verdigris.model.Changeset;
@@ -14,27 +15,30 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
+import java.util.function.Predicate;
 
 /// Keeps a broadcast from bringing back a row whose tombstone this node may have collected. Unlike a sync
 /// server, its sender has not been checked for staleness. Sync delivers what is filtered out.
 public final class PushFilter {
   private PushFilter() {}
 
-  /// Returns a batch without the pushed changesets that update such a row, and without the pushed DDL that would
+  /// Returns a batch without the pushed changesets that update or reissue such a row, and without the pushed DDL that would
   /// overtake them.
   ///
+  /// @param epochs must already have those that came with the batch
   /// @param pushed positions in `batch`
   public static List<Changeset> apply(
-      EngineSql sql, Tables tables, List<Changeset> batch, RangeSet pushed) {
+      EngineSql sql, Tables tables, EpochTable epochs, List<Changeset> batch, RangeSet pushed) {
     if (pushed.isEmpty() || tables.knownLengths().equals(InitialLengths.NONE)) {
       return batch;
     }
+    Predicate<ActorId> reissuing = epochs.reissuingActors();
     var reviving = new BitSet();
     var firstOmitted = new HashMap<ActorId, Long>();
     for (int i = 0; i < batch.size(); i++) {
       if (pushed.contains(i)
           && batch.get(i) instanceof Changeset.Full full
-          && mayRevive(sql, tables, full)) {
+          && mayRevive(sql, tables, full, reissuing)) {
         reviving.set(i);
         firstOmitted.merge(full.actor(), full.version().value(), Math::min);
       }
@@ -56,11 +60,12 @@ public final class PushFilter {
     return kept;
   }
 
-  private static boolean mayRevive(EngineSql sql, Tables tables, Changeset.Full changeset) {
+  private static boolean mayRevive(
+      EngineSql sql, Tables tables, Changeset.Full changeset, Predicate<ActorId> reissuing) {
     Change checked = null;
     for (Change change : changeset.changes()) {
       if (change.causalLength() < tables.knownLengths().of(change.table())
-          && mayBeUpdate(change)
+          && (mayBeUpdate(change) || reissuing.test(changeset.actor()))
           && (checked == null || !checked.isOfSameRow(change))) {
         checked = change;
         ReplicatedTable table = tables.findByIdentity(change.table(), change.key().valueCount());

@@ -24,7 +24,6 @@ import dev.verdigris.verify.RowState;
 import dev.verdigris.verify.TableRef;
 import dev.verdigris.verify.VerifyResponse;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -60,7 +59,7 @@ public final class AbsentRows {
     }
     Predicate<Stamp> applied = absent.versions()::contains;
     Predicate<Stamp> contested = contestedVersions(absent)::contains;
-    Predicate<Stamp> reissued = reissuedWrites();
+    Predicate<ActorId> reissuing = new EpochTable(sql, sites).reissuingActors();
     var states = new RowStates(sql, sites, table);
     var rows = new TableRows(sql, sites, table, deletions.appliesTo(table) ? deletions : null);
     String deleteClock = new RangeSql(table).deleteClock();
@@ -82,7 +81,7 @@ public final class AbsentRows {
         removed++;
       } else if (verdict == AbsentRow.UNDECIDED
           || LastWriteWins.appliesTo(table)
-          || row.stamps().stream().anyMatch(reissued)) {
+          || row.stamps().stream().map(Stamp::site).anyMatch(reissuing)) {
         // Every KV write looks like an insert, and a reissued insert looks like a new one.
         log.addRevived(table, row);
         undecided++;
@@ -92,14 +91,6 @@ public final class AbsentRows {
       new GcMarks(sql).setComparing(true);
     }
     return new LocalRows.Outcome(removed, undecided);
-  }
-
-  /// A reissue has an actor of its own, which never runs and so has no epochs.
-  private Predicate<Stamp> reissuedWrites() {
-    var stored = new EpochTable(sql, sites);
-    var lacksEpochs = new HashMap<ActorId, Boolean>();
-    return stamp ->
-        lacksEpochs.computeIfAbsent(stamp.site(), actor -> stored.load(actor).isEmpty());
   }
 
   /// Each node may know only its own branch of a fork.

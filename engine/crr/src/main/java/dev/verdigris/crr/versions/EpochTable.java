@@ -7,8 +7,10 @@ import dev.verdigris.model.ActorRecords;
 import dev.verdigris.model.Epoch;
 import dev.verdigris.sqlite.Statement;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /// Stores the [Epoch]s of all actors, within the caller's transaction.
 ///
@@ -71,6 +73,12 @@ public final class EpochTable {
     }
     return sql.query("SELECT id, first, last FROM __vg_epoch WHERE actor = ?1", actor.toBytes())
         .map(row -> new Epoch(actor, row.columnLong(0), row.columnLong(1), row.columnLong(2)));
+  }
+
+  /// Returns a test for [Epoch#mayBeOfReissue], which reads each actor's epochs once.
+  public Predicate<ActorId> reissuingActors() {
+    var results = new HashMap<ActorId, Boolean>();
+    return actor -> results.computeIfAbsent(actor, each -> Epoch.mayBeOfReissue(load(each)));
   }
 
   /// Returns the epochs of the local actor, in ID order.

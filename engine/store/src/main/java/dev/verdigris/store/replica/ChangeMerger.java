@@ -178,7 +178,8 @@ public final class ChangeMerger {
     engine.refresh();
     engine.saveEpochs(effect.epochs());
     List<Changeset> admitted =
-        PushFilter.apply(engine.sql(), engine.tables(), effect.batch(), effect.pushed());
+        PushFilter.apply(
+            engine.sql(), engine.tables(), engine.epochs(), effect.batch(), effect.pushed());
     Engine.ApplyResult merged =
         transactions.inMergeMode(() -> engine.apply(pending, admitted, retryPolicy));
     schema.recordDroppedWrites(merged.touched());

@@ -9,12 +9,14 @@ import dev.verdigris.crr.reap.Reaper;
 import dev.verdigris.crr.types.CheckProgress;
 import dev.verdigris.deletion.KeyComparison;
 import dev.verdigris.deletion.LocalRows;
+import dev.verdigris.fork.Branch;
 import dev.verdigris.fork.Reissuer;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Change;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
+import dev.verdigris.model.Epoch;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.Seq;
@@ -41,6 +43,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests how a stale replica learns of deletions whose tombstones its peer has collected.
 class KeyComparisonTest {
@@ -154,18 +158,49 @@ class KeyComparisonTest {
     assertThat(query(copy, IDS)).contains("3");
   }
 
-  @Test
-  void deletedRowThatTheStaleNodeHasReissuedIsListed() {
-    var reissued = new ArrayList<Changeset>();
-    var reissuer = new Reissuer(new ActorId(1, 1), reissued::add);
-    Peers.writtenBy(peer).forEach(reissuer::add);
-    reissuer.finish();
-    stale.apply(reissued);
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void deletedRowThatTheStaleNodeHasReissuedIsListed(boolean hasMarker) {
+    reissueOnStaleNode(hasMarker);
     write(stale, "INSERT INTO t VALUES (3, 'new', 'new')");
     deleteAndCollect("id = 1");
     reunite();
     assertThat(query(peer, IDS)).containsExactly("1", "2", "3");
     assertThat(query(stale, LISTED)).containsExactly("revived 1");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void deletedRowIsListedAlsoIfItsReissueIsPushedBeforeTheComparison(boolean hasMarker) {
+    Effect.Apply push = reissueOnStaleNode(hasMarker);
+    deleteAndCollect("id = 1");
+    peer.apply(push);
+    assertThat(query(peer, IDS)).containsExactly("2");
+    reunite();
+    assertThat(query(peer, IDS)).containsExactly("1", "2");
+    assertThat(query(stale, LISTED)).containsExactly("revived 1");
+  }
+
+  @Test
+  void pushedInsertOfANodeThatHasNotCollectedIsApplied() {
+    write(stale, "INSERT INTO t VALUES (3, 'new', 'new')");
+    deleteAndCollect("id = 1");
+    var epoch = new Epoch(stale.actor(), Epoch.nextId(0, clock.now(), 0), 1, 1);
+    peer.apply(new Effect.Apply(Peers.writtenBy(stale), List.of(epoch), RangeSet.of(0, 0)));
+    assertThat(query(peer, IDS)).containsExactly("2", "3");
+  }
+
+  /// Returns the broadcast of the reissue.
+  private Effect.Apply reissueOnStaleNode(boolean hasMarker) {
+    var reissued = new ArrayList<Changeset>();
+    var reissuer = new Reissuer(new ActorId(1, 1), reissued::add);
+    Peers.writtenBy(peer).forEach(reissuer::add);
+    reissuer.finish();
+    var branch = new Branch(new Epoch(peer.actor(), 1, 1, 1), RangeSet.of(1, 1));
+    List<Epoch> markers =
+        hasMarker ? reissuer.markers(List.of(branch.markerId(1))).epochs() : List.of();
+    stale.apply(new Effect.Apply(reissued, markers, RangeSet.EMPTY));
+    return new Effect.Apply(reissued, markers, RangeSet.of(0, reissued.size() - 1));
   }
 
   @Test
@@ -245,7 +280,12 @@ class KeyComparisonTest {
             new Timestamp(1)));
 
     assertThat(
-            PushFilter.apply(peer.sql(), peer.core().engine().tables(), batch, RangeSet.of(0, 1)))
+            PushFilter.apply(
+                peer.sql(),
+                peer.core().engine().tables(),
+                peer.core().engine().epochs(),
+                batch,
+                RangeSet.of(0, 1)))
         .isEmpty();
   }
 
