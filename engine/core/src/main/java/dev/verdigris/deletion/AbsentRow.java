@@ -25,9 +25,12 @@ public enum AbsentRow {
     if (stamps.stream().anyMatch(applied.and(isContested.negate()))) {
       return DELETED;
     }
-    boolean showsInsert =
-        row.sentinel() != null
-            || row.cells().values().stream().anyMatch(cell -> cell.columnVersion() == 1);
-    return showsInsert && stamps.stream().noneMatch(isContested) ? NEW : UNDECIDED;
+    return showsInsert(row) && stamps.stream().noneMatch(isContested) ? NEW : UNDECIDED;
+  }
+
+  /// Returns whether a row has something that only an insert writes.
+  public static boolean showsInsert(RowState row) {
+    return row.sentinel() != null
+        || row.cells().values().stream().anyMatch(cell -> cell.columnVersion() == 1);
   }
 }

@@ -66,6 +66,14 @@ public final class MissedDeletionLog {
     }
   }
 
+  /// Lists a kept row that looks like a new one. A whole import can consist of those, so they never fill more
+  /// than half of the log.
+  public void addRevivedOrNew(ReplicatedTable table, RowState row) {
+    if (log.isHalfEmpty()) {
+      addRevived(table, row);
+    }
+  }
+
   private void addRow(Cause cause, RowKey key, Stamp stamp) {
     if (!log.has(cause, key, stamp.version().value())) {
       log.add(cause, key, null, side(SqlValue.NULL, stamp), DiscardLog.Side.UNKNOWN);

@@ -83,7 +83,11 @@ public final class AbsentRows {
           || LastWriteWins.appliesTo(table)
           || row.stamps().stream().map(Stamp::site).anyMatch(reissuing)) {
         // Every KV write looks like an insert, and a reissued insert looks like a new one.
-        log.addRevived(table, row);
+        if (AbsentRow.showsInsert(row)) {
+          log.addRevivedOrNew(table, row);
+        } else {
+          log.addRevived(table, row);
+        }
         undecided++;
       }
     }

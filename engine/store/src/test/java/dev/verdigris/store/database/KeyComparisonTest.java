@@ -161,7 +161,7 @@ class KeyComparisonTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void deletedRowThatTheStaleNodeHasReissuedIsListed(boolean hasMarker) {
-    reissueOnStaleNode(hasMarker);
+    reissueOnStaleNode(peer, hasMarker);
     write(stale, "INSERT INTO t VALUES (3, 'new', 'new')");
     deleteAndCollect("id = 1");
     reunite();
@@ -172,7 +172,7 @@ class KeyComparisonTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void deletedRowIsListedAlsoIfItsReissueIsPushedBeforeTheComparison(boolean hasMarker) {
-    Effect.Apply push = reissueOnStaleNode(hasMarker);
+    Effect.Apply push = reissueOnStaleNode(peer, hasMarker);
     deleteAndCollect("id = 1");
     peer.apply(push);
     assertThat(query(peer, IDS)).containsExactly("2");
@@ -190,13 +190,28 @@ class KeyComparisonTest {
     assertThat(query(peer, IDS)).containsExactly("2", "3");
   }
 
+  @Test
+  void rowsThatMayBeNewDisplaceNoOtherEntry() {
+    write(stale, "UPDATE t SET a = 'x', b = 'y' WHERE id = 1");
+    write(stale, "UPDATE t SET a = 'lost' WHERE id = 2");
+    Replica forked = open(ReplicaConfig.memory(new ActorId(0, 3)), TABLE);
+    write(forked, "INSERT INTO t(id) SELECT value FROM generate_series(3, 70000)");
+    reissueOnStaleNode(forked, /* hasMarker= */ true);
+    deleteAndCollect("true");
+
+    Peers.compareKeys(stale, peer);
+
+    assertThat(query(stale, LISTED + " WHERE key <= 3"))
+        .containsExactlyInAnyOrder("revived 1", "delete 2 a lost", "collected 2 b b", "revived 3");
+  }
+
   /// Returns the broadcast of the reissue.
-  private Effect.Apply reissueOnStaleNode(boolean hasMarker) {
+  private Effect.Apply reissueOnStaleNode(Replica writer, boolean hasMarker) {
     var reissued = new ArrayList<Changeset>();
     var reissuer = new Reissuer(new ActorId(1, 1), reissued::add);
-    Peers.writtenBy(peer).forEach(reissuer::add);
+    Peers.writtenBy(writer).forEach(reissuer::add);
     reissuer.finish();
-    var branch = new Branch(new Epoch(peer.actor(), 1, 1, 1), RangeSet.of(1, 1));
+    var branch = new Branch(new Epoch(writer.actor(), 1, 1, 1), RangeSet.of(1, 1));
     List<Epoch> markers =
         hasMarker ? reissuer.markers(List.of(branch.markerId(1))).epochs() : List.of();
     stale.apply(new Effect.Apply(reissued, markers, RangeSet.EMPTY));
