@@ -47,7 +47,7 @@ final class FailureDetector {
   private Moment probeDue = Moment.START;
   private Moment indirectDue = Moment.START;
 
-  /// Whether this node was paused after it sent the pings of the current period.
+  /// Whether this node was paused, or behind with reading packets, after it sent the pings of the current period.
   private boolean paused;
 
   /// Whether no target and no helper responded in the last period.
@@ -123,6 +123,10 @@ final class FailureDetector {
         && detours.onForwardedAck(target, helper)) {
       sender.send(target, new SwimBody.Ping(Probe.UNTIMED), out);
     }
+  }
+
+  void onReadBacklog() {
+    paused = true;
   }
 
   void onAck(Member from) {

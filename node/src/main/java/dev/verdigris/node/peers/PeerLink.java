@@ -69,6 +69,11 @@ public final class PeerLink implements TransportHandler {
   }
 
   @Override
+  public void readBacklog() {
+    inbox.offerMembership(new Input.ReadBacklog());
+  }
+
+  @Override
   public boolean acceptsUniFrame(int bytes) {
     return !LargeRowLimits.isLarge(bytes);
   }
