@@ -15,7 +15,8 @@ final class TrackedTable {
   private final SortedMap<String, String> expressions;
   private final TableHistory history;
 
-  /// @param key the SQL of a row's key, as `verdigris_discarded_writes` shows it
+  /// @param key the SQL of a row's key. The rules find the row's entries in `verdigris_discarded_writes`
+  ///     only if it is spelled as there
   /// @param expressions the SQL by column. It returns NULL for a default, which a row shows if only some of
   ///     its cells have arrived
   /// @param suffix follows the `FROM` clause

@@ -42,6 +42,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -191,6 +192,7 @@ class KeyComparisonTest {
   }
 
   @Test
+  @Tag("long")
   void rowsThatMayBeNewDisplaceNoOtherEntry() {
     write(stale, "UPDATE t SET a = 'x', b = 'y' WHERE id = 1");
     write(stale, "UPDATE t SET a = 'lost' WHERE id = 2");
