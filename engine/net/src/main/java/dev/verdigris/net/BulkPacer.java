@@ -13,6 +13,10 @@ final class BulkPacer {
   /// A shorter interval would only add wake-ups.
   private static final long INTERVAL_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(20);
 
+  /// After a pause of about this length, TCP returns to its initial window (RFC 5681 section 4.1). A
+  /// larger window would then queue seconds of data in a tunnel, ahead of the probes.
+  private static final long TCP_RESTART_NANOS = TimeUnit.SECONDS.toNanos(1);
+
   private static final int SLICES_PER_WINDOW = 4;
   private static final int SLICE_BYTES_MAX = 128 << 10;
 
@@ -43,8 +47,12 @@ final class BulkPacer {
     return window.bytes() * 1e9 / rttNanos;
   }
 
-  /// Returns the most bytes to [#reserve] at once.
-  int sliceBytes() {
+  /// Starts a turn, and returns the most bytes to [#reserve] for it.
+  int nextSliceBytes() {
+    if (System.nanoTime() - nextSendNanos > TCP_RESTART_NANOS
+        && Routes.of(connection.parent()).hasTunnel(connection.remoteSocketAddress())) {
+      window.restart();
+    }
     return (int)
         Math.clamp(window.bytes() / SLICES_PER_WINDOW, BulkWindow.BYTES_MIN, SLICE_BYTES_MAX);
   }

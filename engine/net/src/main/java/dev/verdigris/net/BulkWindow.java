@@ -55,6 +55,11 @@ final class BulkWindow {
     return bytes;
   }
 
+  /// Returns a larger window to its initial size.
+  void restart() {
+    bytes = Math.min(bytes, SMALL_BYTES);
+  }
+
   /// Call this once per round trip.
   ///
   /// @param quicWindowBytes QUIC's congestion window

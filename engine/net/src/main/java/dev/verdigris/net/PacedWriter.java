@@ -45,7 +45,7 @@ final class PacedWriter {
     while (!writes.isEmpty()) {
       int left = writes.element().bytes().readableBytes();
       // A closed stream rejects the rest at once, which releases it.
-      int bytes = stream.isActive() ? Math.min(left, pacer.sliceBytes()) : left;
+      int bytes = stream.isActive() ? Math.min(left, pacer.nextSliceBytes()) : left;
       long delayNanos = stream.isActive() ? pacer.reserve(bytes) : 0;
       if (delayNanos > 0) {
         var _ =

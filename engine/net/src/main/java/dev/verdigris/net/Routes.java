@@ -9,6 +9,7 @@ import io.netty.channel.ChannelPromise;
 import io.netty.channel.socket.DatagramPacket;
 import io.netty.util.AttributeKey;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -53,6 +54,11 @@ final class Routes extends ChannelDuplexHandler {
 
   void remove(InetSocketAddress remote) {
     routes.remove(remote);
+  }
+
+  boolean hasTunnel(@Nullable SocketAddress remote) {
+    Route route = remote instanceof InetSocketAddress address ? routes.get(address) : null;
+    return route != null && route.hasTunnel();
   }
 
   Channel socket() {

@@ -31,6 +31,18 @@ class BulkWindowTest {
   }
 
   @Test
+  void restartShrinksALargeWindowButDoesNotEnlargeASmallOne() {
+    transfer(0.24, 6.25e6);
+    window.restart();
+    assertThat(window.bytes()).isEqualTo(new BulkWindow().bytes());
+
+    transfer(0.24, 1e4);
+    double small = window.bytes();
+    window.restart();
+    assertThat(window.bytes()).isEqualTo(small).isLessThan(new BulkWindow().bytes());
+  }
+
+  @Test
   void fillsTheLinkAgainAfterTheRouteHasBecomeLonger() {
     transfer(0.02, 6.25e6);
 
