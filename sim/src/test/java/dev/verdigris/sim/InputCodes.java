@@ -35,7 +35,6 @@ final class InputCodes {
       case Input.SyncServed _ -> kind(26, 0);
       case Input.SyncClosed(_, var end) -> kind(27, end.name().length());
       case Input.BootstrapResolved(var addresses, _) -> kind(28, addresses.size());
-      case Input.ReadBacklog _ -> kind(85, 0);
       case Input.Rejoin _ -> kind(29, 0);
       case Input.Leave _ -> kind(30, 0);
       case Input.RemoveMember _ -> kind(72, 0);

@@ -140,9 +140,6 @@ public sealed interface Input {
   /// A client stops waiting.
   record CancelWait(long id) implements Input {}
 
-  /// Packets are waiting to be read, and the responses to probes may be among them.
-  record ReadBacklog() implements Input {}
-
   /// An operator requested that this node rejoin with a new identity.
   record Rejoin() implements Input {}
 

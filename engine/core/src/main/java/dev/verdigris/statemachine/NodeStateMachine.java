@@ -287,7 +287,6 @@ public final class NodeStateMachine {
       case Input.Connected(var address) -> reachability.onConnected(address, now, out);
       case Input.ConnectionFailed(var address, var reason) ->
           reachability.onConnectionFailed(address, reason, this::isExpectedAt, now, out);
-      case Input.ReadBacklog _ -> swim.onReadBacklog();
       case Input.Rejoin _ -> swim.rejoin(now, out);
       case Input.RestoreMembers(var members) -> swim.restore(members, out);
       case Input.ChangeCluster(var cluster) -> moveTo(cluster, now, out);

@@ -12,7 +12,7 @@ import dev.verdigris.protocol.TimerKey;
 import dev.verdigris.time.Moment;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -38,6 +38,7 @@ final class FailureDetector {
   private final PacketSender sender;
   private final SwimCounters counters;
   private final Detours detours;
+  private final ProbeRetries retries;
 
   /// The members that this node accuses, in the order in which they are pinged again. Entries for
   /// suspicions that have ended are removed lazily.
@@ -47,7 +48,7 @@ final class FailureDetector {
   private Moment probeDue = Moment.START;
   private Moment indirectDue = Moment.START;
 
-  /// Whether this node was paused, or behind with reading packets, after it sent the pings of the current period.
+  /// Whether this node was paused after it sent the pings of the current period.
   private boolean paused;
 
   /// Whether no target and no helper responded in the last period.
@@ -76,6 +77,7 @@ final class FailureDetector {
     this.sender = sender;
     this.counters = counters;
     detours = new Detours(config.probing().helpers(), members, random);
+    retries = new ProbeRetries(config.probing().retries(), members);
   }
 
   /// Schedules the next probe period.
@@ -98,7 +100,7 @@ final class FailureDetector {
     for (Probe.Round round : rounds) {
       answered |= round.isAnswered();
       helped |= round.hasHelperAck();
-      if (round.isFailed()) {
+      if (round.isFailed() && !tryRetry(round)) {
         penalty += round.localHealthPenalty();
         suspect(round.pinged, now, out);
       }
@@ -112,10 +114,18 @@ final class FailureDetector {
     }
   }
 
+  private boolean tryRetry(Probe.Round failed) {
+    Member target = members.find(failed.target());
+    return target != null && retries.tryRetry(target);
+  }
+
   /// Records the helper that has reached a target. Another ping tells a broken link from a lost packet.
   void onAnsweredIndirectly(ActorId targetId, ActorId helperId, Consumer<? super Effect> out) {
     Member target = members.find(targetId);
     Member helper = members.find(helperId);
+    if (target != null) {
+      retries.onAck(target);
+    }
     boolean areAllHelpers = members.activeCount() <= config.probing().helpers() + 1;
     if (!areAllHelpers
         && target != null
@@ -125,16 +135,17 @@ final class FailureDetector {
     }
   }
 
-  void onReadBacklog() {
-    paused = true;
-  }
-
   void onAck(Member from) {
     detours.onDirectAck(from);
+    retries.onAck(from);
   }
 
-  /// Ends an extended period at its normal length once no probe needs the extra time.
-  void onProbeAnswered(Moment now, Consumer<? super Effect> out) {
+  /// Records a probe's direct ack. Ends an extended period at its normal length once no probe needs
+  /// the extra time.
+  void onProbeAnswered(
+      Member target, Duration roundTrip, Moment now, Consumer<? super Effect> out) {
+    retries.onRoundTrip(target, roundTrip);
+    members.recordRoundTrip(target, roundTrip);
     if (health.score() > 0 && !paused && probe.unanswered().isEmpty()) {
       Moment due = periodStart.plus(config.probing().period());
       if (probeDue.isAfter(due) && probeDue.isAfter(now)) {
@@ -154,8 +165,9 @@ final class FailureDetector {
     if (members.neighbors().isSearching()) {
       targets = Math.max(targets, config.probing().targets() * SEARCH_FACTOR);
     }
-    var probed = new ArrayList<>(probe.nextTargets(targets, members.neighbors().all()));
+    var probed = new LinkedHashSet<>(probe.nextTargets(targets, members.neighbors().all()));
     probed.addAll(strangers.startPeriod(out));
+    probed.addAll(retries.takeDue());
     for (Member target : probed) {
       sender.send(target, new SwimBody.Ping(probe.begin(target, now)), out);
     }

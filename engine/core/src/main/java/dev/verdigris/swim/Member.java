@@ -46,6 +46,12 @@ final class Member {
   /// not checking a verdict.
   int verdictChecksLeft;
 
+  /// How many more acks must be timely until the member is no longer slow; maintained by [ProbeRetries].
+  int timelyAcksLeft;
+
+  /// The repeated probes since the member's last ack; maintained by [ProbeRetries].
+  int probeRetries;
+
   /// Maintained by [Reconnector].
   boolean isListedAsUnreachable;
 
@@ -261,6 +267,7 @@ final class Member {
     }
     if (!sameGeneration) {
       runsOutdatedRelease = false;
+      probeRetries = 0;
     }
     if (!isSameSuspicion(state, update)) {
       accusedAt = null;

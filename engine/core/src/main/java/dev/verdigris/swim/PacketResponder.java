@@ -60,8 +60,7 @@ final class PacketResponder {
           stored.onAck(member, out);
         }
         if (roundTrip != null && member != null) {
-          members.recordRoundTrip(member, roundTrip);
-          detector.onProbeAnswered(now, out);
+          detector.onProbeAnswered(member, roundTrip, now, out);
         }
       }
       case SwimBody.PingRequest(Identity target, long number) -> {

@@ -225,11 +225,6 @@ public final class Swim {
     sender.gossipIfDue(out);
   }
 
-  /// Keeps the probes of the current period from causing a suspicion, because their responses may be unread.
-  public void onReadBacklog() {
-    detector.onReadBacklog();
-  }
-
   private void nextProbePeriod(Moment now, Consumer<? super Effect> out) {
     detector.endPeriod(now, out);
     stored.endPeriod(now, out);

@@ -28,6 +28,7 @@ public record SwimConfig(
               Probing.DEFAULT.directTimeout(),
               Probing.DEFAULT.helpers(),
               0,
+              0,
               Duration.ofDays(1)),
           new Suspecting(
               Suspecting.DEFAULT.minTimeout(), Suspecting.DEFAULT.minTimeout(), 0, 0, false),
@@ -51,6 +52,8 @@ public record SwimConfig(
   ///     Default 400 ms
   /// @param helpers how many members are asked to probe indirectly. More helpers tolerate more loss
   ///     on this node's links. Recommended: 1 to 5. Default 3
+  /// @param retries how often the failed probe of a member whose recent acks were slow is repeated
+  ///     before the member is suspected. Default 2
   /// @param healthMax the maximum [LocalHealthMultiplier] score. `period` and `directTimeout` are
   ///     multiplied by the score plus one; 0 disables this. Default 8
   /// @param pauseMax a timer that fires later than this shows that this node was paused and acks
@@ -61,10 +64,12 @@ public record SwimConfig(
       int targets,
       Duration directTimeout,
       int helpers,
+      int retries,
       int healthMax,
       Duration pauseMax) {
     static final Probing DEFAULT =
-        new Probing(Duration.ofSeconds(1), 4, Duration.ofMillis(400), 3, 8, Duration.ofMillis(200));
+        new Probing(
+            Duration.ofSeconds(1), 4, Duration.ofMillis(400), 3, 2, 8, Duration.ofMillis(200));
 
     public Probing {
       Rule.require(directTimeout.isPositive(), "directTimeout must be positive");
@@ -73,6 +78,7 @@ public record SwimConfig(
           "period must be at least twice directTimeout");
       Rule.require(targets > 0, "targets must be positive");
       Rule.require(helpers >= 0 && healthMax >= 0, "helpers and healthMax must not be negative");
+      Rule.require(retries >= 0, "retries must not be negative");
       Rule.require(pauseMax.isPositive(), "pauseMax must be positive");
     }
   }

@@ -173,20 +173,6 @@ class SuspicionTest extends SwimFixture {
   }
 
   @Test
-  void unreadPacketsExcuseOnlyTheProbesOfTheirPeriod() {
-    receive(BOB, new SwimBody.Gossip());
-    fire(new TimerKey.ProbeNext());
-    swim.onReadBacklog();
-    fire(new TimerKey.ProbeIndirect());
-    fire(new TimerKey.ProbeNext());
-    assertThat(liveness(BOB)).isEqualTo(Liveness.ALIVE);
-
-    fire(new TimerKey.ProbeIndirect());
-    fire(new TimerKey.ProbeNext());
-    assertThat(liveness(BOB)).isEqualTo(Liveness.SUSPECT);
-  }
-
-  @Test
   void eachIndependentAccuserShortensSuspicionTimeout() {
     receive(
         BOB,

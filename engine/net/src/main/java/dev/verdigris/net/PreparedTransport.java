@@ -60,7 +60,6 @@ public final class PreparedTransport implements AutoCloseable {
                 loop,
                 config.clientBindAddress(),
                 config,
-                new ReadBacklogDetector(System::nanoTime, context.handler()::readBacklog),
                 new Routes(context),
                 QuicCodecs.client(tls, context, loop)));
       }
@@ -103,7 +102,6 @@ public final class PreparedTransport implements AutoCloseable {
         loop,
         address,
         context.config(),
-        new ReadBacklogDetector(System::nanoTime, context.handler()::readBacklog),
         new Routes(context),
         new DeferredAcks(inbound::hasOpenBiStreams),
         QuicCodecs.server(tls, context, inbound, loop));

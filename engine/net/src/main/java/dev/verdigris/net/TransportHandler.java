@@ -37,10 +37,6 @@ public interface TransportHandler {
   void biStream(InetSocketAddress from, BiStream stream)
       throws MalformedFrameException, IOException, InterruptedException;
 
-  /// Reports that a socket has not been empty for a while, so datagrams are delivered late. Repeats
-  /// while that lasts. Called on an event loop, so it must not block.
-  default void readBacklog() {}
-
   /// Reports that an outbound connection is established. Called on an event loop, so it must not
   /// block.
   void reachable(InetSocketAddress address);

@@ -69,11 +69,6 @@ public final class PeerLink implements TransportHandler {
   }
 
   @Override
-  public void readBacklog() {
-    inbox.offerMembership(new Input.ReadBacklog());
-  }
-
-  @Override
   public boolean acceptsUniFrame(int bytes) {
     return !LargeRowLimits.isLarge(bytes);
   }
