@@ -25,6 +25,7 @@ final class BulkPacer {
   private long rttNanos;
   private long nextSampleNanos = System.nanoTime();
   private long nextSendNanos = nextSampleNanos;
+  private long sentPackets;
   private long lostPackets;
   private boolean hasDelayed;
 
@@ -83,7 +84,9 @@ final class BulkPacer {
 
   private void onSample(QuicConnectionPathStats stats) {
     rttNanos = stats.rtt();
-    window.update(rttNanos, stats.cwnd(), hasDelayed, stats.lost() > lostPackets);
+    window.update(
+        rttNanos, stats.cwnd(), hasDelayed, stats.sent() - sentPackets, stats.lost() - lostPackets);
+    sentPackets = stats.sent();
     lostPackets = stats.lost();
     hasDelayed = false;
   }

@@ -15,6 +15,19 @@ final class BulkWindow {
   /// A longer delay endangers probes, whatever its cause.
   private static final long HARMFUL_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
+  /// A short buffer overflows without much delay, so more loss than this is congestion too. Random
+  /// loss is usually far lower.
+  private static final double HEAVY_LOSS_RATE = 0.05;
+
+  /// The loss rate is a moving average over about this many packets.
+  private static final double LOSS_RATE_PACKETS = 100;
+
+  /// With [#SMALL_GROWTH_MAX], this gives about TCP's window if the loss is random after all.
+  private static final double HEAVY_LOSS_SHRINKAGE = 0.8;
+
+  /// For this many updates after heavy loss, even a large window grows like a small one.
+  private static final int CAUTIOUS_UPDATES = 8;
+
   /// About one packet. Several connections may share a link that carries few packets per round trip.
   static final int BYTES_MIN = 1 << 10;
 
@@ -48,8 +61,10 @@ final class BulkWindow {
 
   private double bytes = SMALL_BYTES;
   private double lastRttNanos;
+  private double lossRate;
   private int futileUpdates;
   private int thinLinkUpdates;
+  private int cautiousUpdates;
 
   double bytes() {
     return bytes;
@@ -64,12 +79,18 @@ final class BulkWindow {
   ///
   /// @param quicWindowBytes QUIC's congestion window
   /// @param hasDelayed whether this window has delayed the sender since the last call
-  /// @param hasLostPackets whether packets were lost since the last call
-  void update(long rttNanos, long quicWindowBytes, boolean hasDelayed, boolean hasLostPackets) {
+  /// @param sentPackets the number since the last call, as is `lostPackets`
+  void update(
+      long rttNanos, long quicWindowBytes, boolean hasDelayed, long sentPackets, long lostPackets) {
+    lossRate += (lostPackets - lossRate * sentPackets) / Math.max(LOSS_RATE_PACKETS, sentPackets);
+    boolean hasLostPackets = lostPackets > 0;
+    boolean hasHeavyLoss = hasLostPackets && lossRate > HEAVY_LOSS_RATE;
+    cautiousUpdates = hasHeavyLoss ? CAUTIOUS_UPDATES : Math.max(0, cautiousUpdates - 1);
     pathRttNanos = Math.min(pathRttNanos, rttNanos);
     baseRttNanos = Math.min(baseRttNanos, rttNanos);
     boolean isOverflowing = hasLostPackets && rttNanos - pathRttNanos > OVERFLOW_DELAY_NANOS;
-    boolean isCongested = isOverflowing || rttNanos - pathRttNanos > HARMFUL_DELAY_NANOS;
+    boolean isCongested =
+        isOverflowing || hasHeavyLoss || rttNanos - pathRttNanos > HARMFUL_DELAY_NANOS;
     if (isOverflowing) {
       thinLinkUpdates = THIN_LINK_UPDATES;
     } else if (thinLinkUpdates > 0) {
@@ -99,9 +120,11 @@ final class BulkWindow {
 
     if (isCongested) {
       // The part beyond QUIC's window has no effect, and would take round trips to remove.
-      bytes = Math.min(bytes, (double) quicWindowBytes) * factor(rttNanos, pathRttNanos, 1);
+      bytes = Math.min(bytes, (double) quicWindowBytes);
+      bytes *= factor(rttNanos, pathRttNanos, hasHeavyLoss ? HEAVY_LOSS_SHRINKAGE : 1);
     } else if (hasDelayed && bytes < quicWindowBytes) {
-      bytes *= factor(rttNanos, baseRttNanos, isSmall ? SMALL_GROWTH_MAX : GROWTH_MAX);
+      double growthMax = isSmall || cautiousUpdates > 0 ? SMALL_GROWTH_MAX : GROWTH_MAX;
+      bytes *= factor(rttNanos, baseRttNanos, growthMax);
     } else {
       bytes *= factor(rttNanos, baseRttNanos, 1);
     }
