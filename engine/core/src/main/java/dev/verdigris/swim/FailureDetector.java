@@ -178,6 +178,7 @@ final class FailureDetector {
   }
 
   /// Handles [TimerKey.ProbeIndirect] by asking helpers to ping each target that has not responded.
+  /// If there are too few helpers, this node pings it again, and times the ack from the first ping.
   void probeIndirectly(Moment now, Consumer<? super Effect> out) {
     if (detectPause(indirectDue, now)) {
       return;
@@ -187,6 +188,9 @@ final class FailureDetector {
       if (target != null && target.isActive()) {
         out.accept(new Effect.EmitEvent(new Event.PingUnanswered(target.identity())));
         List<Member> helpers = detours.chooseHelpers(target);
+        if (helpers.size() < config.probing().helpers() && retries.allowsSecondPing(target)) {
+          sender.send(target, new SwimBody.Ping(round.number), out);
+        }
         round.recordHelpers(helpers);
         for (Member helper : helpers) {
           sender.send(helper, new SwimBody.PingRequest(target.identity(), round.number), out);

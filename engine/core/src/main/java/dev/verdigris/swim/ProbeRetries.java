@@ -5,8 +5,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Repeats the failed probes of members whose recent acks were slow. Bulk data delays acks on a full
-/// link, in a tunnel and on a busy host, and then a single failed probe says little.
+/// Repeats the failed probes of members whose recent acks were slow. Bulk data delays or displaces
+/// packets on a full link, in a tunnel and on a busy host, and then a single failed probe says little.
 final class ProbeRetries {
   /// An ack is slow if it takes this much longer than the member's shortest recent round trip.
   static final Duration SLOW_ACK_DELAY = Duration.ofMillis(100);
@@ -35,6 +35,12 @@ final class ProbeRetries {
   /// Records an ack, which may be indirect or too late for its probe.
   void onAck(Member member) {
     member.probeRetries = 0;
+  }
+
+  /// Returns whether an unanswered ping is repeated within its probe. A suspected member is already
+  /// pinged by its accusers. Without an earlier round trip, the ack would give a wrong distance.
+  boolean allowsSecondPing(Member member) {
+    return retriesMax > 0 && member.liveness() == Liveness.ALIVE && member.rtt().min() != null;
   }
 
   /// Returns whether the member's failed probe is repeated. Otherwise it must be suspected.

@@ -53,7 +53,7 @@ public record SwimConfig(
   /// @param helpers how many members are asked to probe indirectly. More helpers tolerate more loss
   ///     on this node's links. Recommended: 1 to 5. Default 3
   /// @param retries how often the failed probe of a member whose recent acks were slow is repeated
-  ///     before the member is suspected. Default 2
+  ///     before the member is suspected. With 0, no ping is repeated either. Default 2
   /// @param healthMax the maximum [LocalHealthMultiplier] score. `period` and `directTimeout` are
   ///     multiplied by the score plus one; 0 disables this. Default 8
   /// @param pauseMax a timer that fires later than this shows that this node was paused and acks

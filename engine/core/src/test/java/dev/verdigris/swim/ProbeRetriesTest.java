@@ -34,6 +34,18 @@ class ProbeRetriesTest extends SwimFixture {
   }
 
   @Test
+  void lostPingIsRepeatedInItsPeriodAndMakesTheMemberSlow() {
+    long probe = probeOf(BOB);
+    fireProbeIndirect();
+    assertThat(onlySent(SwimBody.Ping.class).body()).isEqualTo(new SwimBody.Ping(probe));
+    receive(BOB, new SwimBody.Ack(probe));
+    advanceToEndOfPeriod();
+    fire(new TimerKey.ProbeNext());
+
+    assertThat(failedProbesUntilSuspicion()).isEqualTo(3);
+  }
+
+  @Test
   void memberIsNoLongerSlowAfterTimelyAcks() {
     answerAfter(SLOW);
     for (int i = 0; i < ProbeRetries.TIMELY_ACKS_MIN; i++) {
