@@ -82,7 +82,8 @@ final class BulkWindow {
   /// @param sentPackets the number since the last call, as is `lostPackets`
   void update(
       long rttNanos, long quicWindowBytes, boolean hasDelayed, long sentPackets, long lostPackets) {
-    lossRate += (lostPackets - lossRate * sentPackets) / Math.max(LOSS_RATE_PACKETS, sentPackets);
+    lossRate +=
+        (lostPackets - lossRate * sentPackets) / Math.max(LOSS_RATE_PACKETS, (double) sentPackets);
     boolean hasLostPackets = lostPackets > 0;
     boolean hasHeavyLoss = hasLostPackets && lossRate > HEAVY_LOSS_RATE;
     cautiousUpdates = hasHeavyLoss ? CAUTIOUS_UPDATES : Math.max(0, cautiousUpdates - 1);

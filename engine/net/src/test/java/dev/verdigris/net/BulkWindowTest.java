@@ -104,7 +104,7 @@ class BulkWindowTest {
     }
 
     assertThat((double) allLost / allSent).isLessThan(0.1);
-    assertThat((double) (allSent - allLost) / rounds / capacity).isGreaterThan(0.8);
+    assertThat((double) (allSent - allLost) / (rounds * capacity)).isGreaterThan(0.8);
   }
 
   @Test
