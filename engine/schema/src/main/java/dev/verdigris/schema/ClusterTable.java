@@ -235,8 +235,9 @@ final class ClusterTable {
     restateFormerHolders(row.table(), row.id(), name, elements);
   }
 
-  /// Rejects a new table or column if this node has received only a part of the DDL on the last one of
-  /// that name. The client may be replaying that DDL, and would get another identity than the cluster has.
+  /// Rejects a new table or column if this node has received only a part of the DDL on the last one that
+  /// was created under that name, or on one that was renamed to it. The client may be replaying that DDL,
+  /// and would get another identity than the cluster has.
   private void requireKnownHistory(SchemaElement row, String name, ClusterElements elements) {
     boolean isTable = row.kind() == SchemaElement.Kind.TABLE;
     Stream<String> identities =
@@ -253,7 +254,7 @@ final class ClusterTable {
                     ? isComplete(last, SchemaElement.Id.TABLE, elements)
                     : isComplete(row.table(), SchemaElement.Id.column(last), elements))
             .orElse(true);
-    if (!isKnown) {
+    if (!isKnown || hasIncompleteRenamedHolder(row, name, elements)) {
       throw new SchemaException(
           SchemaException.Code.DEFINED_TWICE,
           "other nodes have had a "
@@ -263,6 +264,31 @@ final class ClusterTable {
               + "', but this node has received only a part of its history; try again when it has"
               + " caught up, or create it under another name and rename it");
     }
+  }
+
+  /// Returns whether a table or column was renamed to `name`, and this node has neither its drop nor its
+  /// definition. It may then be live on other nodes.
+  private boolean hasIncompleteRenamedHolder(
+      SchemaElement row, String name, ClusterElements elements) {
+    if (row.kind() == SchemaElement.Kind.TABLE) {
+      return elements.naming().tableIdentities().stream()
+          .anyMatch(table ->
+              isIncompleteHolder(table, SchemaElement.Id.TABLE, name, elements)
+                  && !isErasedCopy(table));
+    }
+    return elements.naming().rows(row.table()).renames().keySet().stream()
+        .filter(id -> id.kind() == row.kind())
+        .anyMatch(column -> isIncompleteHolder(row.table(), column, name, elements));
+  }
+
+  private boolean isIncompleteHolder(
+      String identity, SchemaElement.Id id, String name, ClusterElements elements) {
+    ClusterNames.Rows table = elements.naming().rows(identity);
+    String newName = table.renames().get(id);
+    return newName != null
+        && Name.of(name).is(newName)
+        && !table.retired().contains(id)
+        && !isComplete(identity, id, elements);
   }
 
   /// Returns whether this node has an element's creation, which alone writes its position, and also

@@ -301,6 +301,25 @@ class ReplayedMigrationTest {
   }
 
   @Test
+  void replayFailsOnANodeThatHasOnlyARenameToTheNameOfTheTable() {
+    run(a, "CREATE TABLE u (id INTEGER PRIMARY KEY NOT NULL, name TEXT)");
+    b.apply(run(a, "ALTER TABLE u RENAME TO t"));
+
+    assertThatThrownBy(() -> run(b, CREATE)).hasMessageContaining("only a part of its history");
+    assertOnAll(TABLES, "t");
+  }
+
+  @Test
+  void replayFailsOnANodeThatHasOnlyARenameToTheNameOfTheColumn() {
+    run(a, CREATE, "ALTER TABLE t ADD n INT");
+    run(b, CREATE);
+    b.apply(run(a, "ALTER TABLE t RENAME n TO m"));
+
+    assertThatThrownBy(() -> run(b, "ALTER TABLE t ADD m INT"))
+        .hasMessageContaining("only a part of its history");
+  }
+
+  @Test
   void movedRowThatViolatesAConstraintIsListed() {
     split();
     run(a, "CREATE UNIQUE INDEX once ON t(name)", "INSERT INTO t VALUES (1, 'same')");
