@@ -48,8 +48,9 @@ public final class AbsentMembers {
     var inUse = new TreeSet<>(List.of(ownAddress));
     for (PersistedMember each : known) {
       Identity member = each.update().member();
-      var none = new Absence(member.address(), Duration.ZERO);
-      members.putIfAbsent(member.actor(), none);
+      var none = new Absence(addressToRemember(member), Duration.ZERO);
+      members.merge(
+          member.actor(), none, (earlier, _) -> new Absence(none.address(), earlier.duration()));
       if (each.update().liveness().isActive()) {
         live.put(member.actor(), none);
         inUse.add(member.address());
@@ -63,6 +64,15 @@ public final class AbsentMembers {
     });
     members.putAll(live);
     applyLimits(known);
+  }
+
+  /// A removed member keeps the address that it had then. If it returns on another host, such as one
+  /// that starts from its disk image, the operator has not retired that host's address.
+  private NodeAddress addressToRemember(Identity member) {
+    Absence earlier = members.get(member.actor());
+    return earlier != null && removals.isRemoved(member.actor())
+        ? earlier.address()
+        : member.address();
   }
 
   private void applyLimits(List<PersistedMember> known) {
@@ -93,7 +103,10 @@ public final class AbsentMembers {
         (actor, absence) -> (removals.isRemoved(actor) ? retired : inUse).add(absence.address()));
     for (PersistedMember each : known.get()) {
       Identity member = each.update().member();
-      boolean isGone = removals.isRemoved(member.actor()) && !each.update().liveness().isActive();
+      boolean isGone =
+          removals.isRemoved(member.actor())
+              && !each.update().liveness().isActive()
+              && member.address().equals(addressToRemember(member));
       (isGone ? retired : inUse).add(member.address());
     }
     retired.removeAll(inUse);

@@ -43,6 +43,12 @@ public class SystemSimulationTest {
     WholeSystem.check(1214939647, new Coverage());
   }
 
+  /// A removed host returns from its disk image at a bootstrap address, and becomes a new actor.
+  @Test
+  void nodeWaitsForAHostThatStartedAsARemovedMember() {
+    WholeSystem.check(431796048, new Coverage());
+  }
+
   @Test
   void sameSeedGivesSameHistoryAndTrace() {
     Plan plan = Plan.of(1);
